@@ -111,7 +111,7 @@ MemberInfo info_of(const swim::Member& member) {
             .suspected = member.state == swim::State::Suspect};
 }
 
-std::optional<Event::Kind> kind_of(swim::Change change) {
+std::optional<Event::Kind> event_kind(swim::Change change) {
     switch (change) {
         case swim::Change::Joined:
             return Event::Kind::Joined;
@@ -305,7 +305,7 @@ void Member::Impl::hear_event(Instant now, const swim::MemberEvent& event) {
     if (event.member.profile->name == node_->self().profile->name) return;
     joiner_.handle_company(now, node_->alive_count() <= 1);
     run_joiner_actions();
-    if (const auto kind = kind_of(event.change)) on_event({*kind, info_of(event.member)});
+    if (const auto kind = event_kind(event.change)) on_event({*kind, info_of(event.member)});
 }
 
 void Member::Impl::take_found(std::vector<Endpoint> found, const std::string& error) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "helpers/http.h"
@@ -94,13 +95,6 @@ class SectionReader {
     std::size_t indent_ = 0;
     std::string* value_ = nullptr;
 };
-
-/// Returns the next line, and moves `text` behind it.
-std::string_view take_line(std::string_view& text) {
-    const std::string_view line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(line.size() + 1, text.size()));
-    return line;
-}
 
 std::vector<Section> read_sections(std::string_view text) {
     SectionReader reader;

@@ -162,7 +162,7 @@ struct EtcdSettings {
 };
 
 /// Whether JSON can carry it: what is not UTF-8 would be lost on the way.
-bool is_utf8(const std::string& text) {
+bool is_valid_json_text(const std::string& text) {
     const auto carried = parse_json(Json(text).dump(-1, ' ', false, Json::error_handler_t::ignore));
     return carried && *carried == Json(text);
 }
@@ -180,7 +180,7 @@ Result<EtcdSettings> read_etcd_settings(const Settings& settings) {
         etcd.endpoints.push_back(without_last_slashes(url.get<std::string>()));
     }
     if (etcd.prefix.empty()) return fail("key: must be more than slashes");
-    if (!is_utf8(etcd.password)) {
+    if (!is_valid_json_text(etcd.password)) {
         return fail("password-file: its content is not UTF-8, as etcd's passwords are");
     }
     return etcd;

@@ -255,7 +255,7 @@ namespace {
 constexpr std::string_view token_lifetime = "60";
 constexpr std::size_t token_chars_max = 1024;
 
-std::string_view path_of(Family family, Scope scope) {
+std::string_view metadata_path(Family family, Scope scope) {
     if (family == Family::Ipv6) return "/latest/meta-data/ipv6";
     return scope == Scope::Public ? "/latest/meta-data/public-ipv4"
                                   : "/latest/meta-data/local-ipv4";
@@ -267,7 +267,7 @@ class Imds {
         : metadata_("an EC2 instance", settings), version1_allowed_(version1_allowed) {}
 
     Result<std::optional<Endpoint>> ask(Family family, Scope scope) {
-        return address_in(find(path_of(family, scope)), family);
+        return address_in(find(metadata_path(family, scope)), family);
     }
 
   private:

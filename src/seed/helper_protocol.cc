@@ -175,7 +175,7 @@ Result<HelperRequest> read_request(const Json& message) {
     return request;
 }
 
-Result<HelperAnswer> read_answer(HelperAction action, const Json& message) {
+Result<HelperAnswer> read_helper_result(HelperAction action, const Json& message) {
     const std::string_view answered = answer_key(action);
     const std::array<std::string_view, 3> keys{"version", "state", answered};
     const std::size_t known = answered.empty() ? 2 : 3;
@@ -252,7 +252,7 @@ Result<HelperAnswer> parse_answer(HelperAction action, std::string_view text) {
         return fail(sentence.empty() ? "failed without an error message"
                                      : printable(sentence, helper_error_chars_max));
     }
-    auto answer = read_answer(action, *message);
+    auto answer = read_helper_result(action, *message);
     if (!answer) return fail("invalid response: " + answer.error().message);
     return answer;
 }

@@ -21,12 +21,12 @@ constexpr int questions_per_packet_max = 8;
 
 /// The parts of a node, and the way of each message to the one it is for.
 struct Node::Impl {
-    Impl(Instant start, Config config, const Identity& identity, wire::NonceSource nonces,
+    Impl(Instant start, const Config& config, const Identity& identity, wire::NonceSource nonces,
          std::uint64_t seed)
         : now(start),
-          body{std::move(config), std::move(nonces), Random(seed),
-               Roster(self_of(start, body.config, identity), body.config.steady_walk),
-               Health(body.config.awareness_max)} {
+          body{config, std::move(nonces), Random(seed),
+               Roster(self_of(start, config, identity), config.steady_walk),
+               Health(config.awareness_max)} {
         body.last_question = static_cast<std::uint32_t>(body.random.next());
     }
 
@@ -110,7 +110,7 @@ struct Node::Impl {
 };
 
 Node::Node(Instant now, Config config, Identity self, wire::NonceSource nonces, std::uint64_t seed)
-    : impl_(std::make_unique<Impl>(now, std::move(config), self, std::move(nonces), seed)) {}
+    : impl_(std::make_unique<Impl>(now, config, self, std::move(nonces), seed)) {}
 
 Node::~Node() = default;
 

@@ -189,7 +189,7 @@ std::shared_ptr<const Profile> intern(Profile profile) {
 
 namespace {
 
-std::optional<Versions> versions_of(const wire::OptionalBytes& bytes) {
+std::optional<Versions> parse_versions(const wire::OptionalBytes& bytes) {
     Versions versions{};
     if (!bytes || bytes->empty()) return versions;
     // Three to five of them, passed on, would make a Go peer read beyond their end and crash.
@@ -202,7 +202,7 @@ std::optional<Versions> versions_of(const wire::OptionalBytes& bytes) {
 }
 
 /// Protocol versions of memberlist 0.2.2: understands 1 to 5, speaks 2 (config.go).
-constexpr Versions versions_of(const Config& config) {
+constexpr Versions parse_versions(const Config& config) {
     return {1, 5, 2, config.delegate_min, config.delegate_max, config.delegate_current};
 }
 
@@ -225,7 +225,7 @@ Member self_of(Instant now, const Config& config, const Identity& identity) {
     SCRIMP_ASSERT(!identity.advertised.is_unspecified() && identity.advertised.port != 0);
     SCRIMP_ASSERT(identity.metadata.size() <= metadata_bytes_max);
     Profile profile{identity.name, identity.advertised, false, identity.metadata,
-                    versions_of(config)};
+                    parse_versions(config)};
     // What an earlier life had reached and we do not know, we learn from others and outbid.
     const std::uint32_t incarnation =
         std::min(identity.former_incarnation, incarnation_max - 1) + 1;
@@ -248,7 +248,7 @@ Result<Profile> profile_of(const wire::Alive& alive) {
         return fail("has metadata of " + std::to_string(alive.meta->size()) +
                     " bytes, more than the " + std::to_string(metadata_bytes_max) + " allowed");
     }
-    const auto versions = versions_of(alive.versions);
+    const auto versions = parse_versions(alive.versions);
     if (!versions) return fail("has protocol versions that no member has");
 
     Profile profile;

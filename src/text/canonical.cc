@@ -24,7 +24,7 @@ std::string as_typed(std::string_view typed) {
     return "'" + std::string(typed.substr(0, quoted_bytes_max)) + "'";
 }
 
-bool is_number(std::string_view text) {
+bool is_all_digits(std::string_view text) {
     return !text.empty() && text.find_first_not_of(digits) == std::string_view::npos;
 }
 
@@ -244,7 +244,7 @@ Result<Json> number(const Json& typed) {
     const std::string plain = plain_text(typed.get<std::string>());
     // More digits would exceed every limit.
     constexpr std::size_t digits_max = 15;
-    if (is_number(plain) && plain.size() <= digits_max) {
+    if (is_all_digits(plain) && plain.size() <= digits_max) {
         return static_cast<std::uint64_t>(std::stoull(plain));
     }
     return typed;
@@ -267,12 +267,12 @@ Result<Json> port(const Json& typed) {
     if (const std::size_t protocol = plain.find("/tcp"); protocol != std::string::npos) {
         plain.resize(protocol);
     }
-    if (is_number(plain)) return plain;
+    if (is_all_digits(plain)) return plain;
     // "127.0.0.1:8080", or "443:8080" as Docker maps ports.
     const std::size_t colon = plain.rfind(':');
     const std::string last = plain.substr(colon + 1);
-    if (colon == std::string::npos || !is_number(last)) return typed;
-    const bool has_two = is_number(std::string_view(plain).substr(0, colon));
+    if (colon == std::string::npos || !is_all_digits(last)) return typed;
+    const bool has_two = is_all_digits(std::string_view(plain).substr(0, colon));
     return fail(as_typed(typed.get<std::string>()) +
                 (has_two ? " has two ports; write the one that is meant"
                          : " must be only a port number; write " + last));
@@ -286,7 +286,7 @@ Result<Json> port_range(const Json& typed) {
     if (dash == std::string::npos) return port(typed);
     const std::string first(trimmed(std::string_view(plain).substr(0, dash)));
     const std::string last(trimmed(std::string_view(plain).substr(dash + 1)));
-    return is_number(first) && is_number(last) ? Json(first + "-" + last) : typed;
+    return is_all_digits(first) && is_all_digits(last) ? Json(first + "-" + last) : typed;
 }
 
 Result<Json> duration(const Json& typed) {
@@ -383,7 +383,7 @@ Result<Json> network(const Json& typed) {
     const std::string prefix = mask ? std::to_string(*mask) : std::string(length);
     std::string spelled = address->ip_text() + "/" + prefix;
     if (parse_network(spelled)) return spelled;
-    if (!is_number(prefix) || prefix.size() > 3) return typed;
+    if (!is_all_digits(prefix) || prefix.size() > 3) return typed;
     if (std::stoi(prefix) > (address->is_ipv4() ? 32 : 128)) return spelled;
     // The address has bits after the prefix. The error proposes the network.
     const auto refused = parse_network(spelled);

@@ -33,7 +33,7 @@ class Builder final : public PacketVisitor {
     std::vector<Tree*> open_;
 };
 
-Tree wrap(Layer layer, Tree inner) {
+Tree wrap_in_layer(Layer layer, Tree inner) {
     Tree outer{std::move(layer)};
     outer.parts.push_back(std::move(inner));
     return outer;
@@ -133,9 +133,9 @@ Tree read_stream_tree(ByteView stream, const Envelope& envelope, Direction direc
     const StreamLayers& layers = reader.layers();
     if (std::holds_alternative<Refusal>(tree.content) && !layers.sealing && !layers.compressed)
         tree.refused = to_bytes(stream.subspan(layers.labelled ? 2 + envelope.label.size() : 0));
-    if (layers.compressed) tree = wrap(CompressionLayer{}, std::move(tree));
-    if (layers.sealing) tree = wrap(SealLayer{*layers.sealing}, std::move(tree));
-    if (layers.labelled) tree = wrap(LabelLayer{envelope.label}, std::move(tree));
+    if (layers.compressed) tree = wrap_in_layer(CompressionLayer{}, std::move(tree));
+    if (layers.sealing) tree = wrap_in_layer(SealLayer{*layers.sealing}, std::move(tree));
+    if (layers.labelled) tree = wrap_in_layer(LabelLayer{envelope.label}, std::move(tree));
     return tree;
 }
 

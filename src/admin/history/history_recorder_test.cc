@@ -5,6 +5,7 @@
 #include "admin/history/history_view.h"
 #include "base/random.h"
 #include "problems/proxy_kinds.h"
+#include "text/json.h"
 
 namespace scrimp::admin {
 namespace {

@@ -26,7 +26,7 @@ namespace {
 
 constexpr std::size_t subject_chars_max = 260;  ///< A domain has 253 at most.
 
-const MemberRow* find_member(const MembersView& members, std::string_view name) {
+const MemberRow* find_member_row(const MembersView& members, std::string_view name) {
     const auto found = std::ranges::find(members.members, name, &MemberRow::name);
     return found == members.members.end() ? nullptr : &*found;
 }
@@ -87,7 +87,7 @@ std::string upstream_sentence(const ExplainSources& known, const RouteRow& route
     if ((upstream.in_rotation || upstream.is_reserve) && refusal != nullptr) {
         sentence += "; a part of its announcement is refused: " + refusal->reason;
     }
-    if (const MemberRow* const member = find_member(known.members, upstream.member_name);
+    if (const MemberRow* const member = find_member_row(known.members, upstream.member_name);
         member != nullptr && member->state != swim::State::Alive) {
         sentence += "; its agent is " + member_words(member->state);
     }
@@ -128,7 +128,7 @@ Finding closed_finding(ClosedRow row, std::int64_t now) {
 
 /// Sites are judged in the order of their rows.
 template <class Row>
-const Site& site_of(const StatusView& status, const std::vector<Row>& rows, const Row& row) {
+const Site& site_of_row(const StatusView& status, const std::vector<Row>& rows, const Row& row) {
     return status.judged.sites.at(static_cast<std::size_t>(&row - rows.data()));
 }
 
@@ -180,7 +180,7 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
 
 /// Explains an application on the backend that serves it.
 Explanation explain_own(const ExplainSources& known, const OwnApplication& own) {
-    Explanation made = explanation_of(site_of(known.status, known.own, own));
+    Explanation made = explanation_of(site_of_row(known.status, known.own, own));
     made.about = "application " + own.name + " on this machine";
     if (!own.check.empty() && !own.found.empty()) {
         made.findings.push_back(
@@ -224,7 +224,7 @@ Problem hindrance_of(const ExplainSources& known, const RouteRow& route,
         return refusal != nullptr ? refusal_problem(*refusal)
                                   : held_back_problem(route.application, upstream);
     }
-    const Site& site = site_of(known.status, known.routes->routes, route);
+    const Site& site = site_of_row(known.status, known.routes->routes, route);
     const bool fails = site.state == SiteState::Down || word_of(upstream) == upstream_fails;
     return fails ? site.problem : Problem();
 }
@@ -344,7 +344,7 @@ std::optional<Explanation> explain_unserved_path(const ExplainSources& known, co
     if (sought.path.empty() || std::ranges::any_of(routes, counts)) return std::nullopt;
     std::set<std::string> sites;
     for (const RouteRow* const route : routes_for(all, {.name = sought.name}, known.table)) {
-        if (counts(route)) sites.insert(site_of(known.status, all.routes, *route).name);
+        if (counts(route)) sites.insert(site_of_row(known.status, all.routes, *route).name);
     }
     if (sites.empty()) return std::nullopt;
     return Explanation{.about = printable(sought.name + sought.path),
@@ -372,7 +372,7 @@ void explain_routes(const ExplainSources& known, const Subject& sought, ExplainV
     };
     if (std::ranges::any_of(routes, is_on_port)) std::erase_if(routes, std::not_fn(is_on_port));
     for (const RouteRow* const route : routes) {
-        const Site& site = site_of(known.status, all.routes, *route);
+        const Site& site = site_of_row(known.status, all.routes, *route);
         Explanation& made = view.explanations.emplace_back(explain_route(known, *route, site));
         // The rules for the paths of one application are routes with the same name.
         if (!by_path.contains(route) || route->paths.empty()) continue;
@@ -428,7 +428,7 @@ Result<ExplainView> explain(std::string_view subject, const ExplainSources& know
         view.explanations.push_back(explain_machine(known, member));
     }
     for (const OfflineRow& machine : known.members.offline) {
-        const bool is_told = find_member(known.members, machine.name) != nullptr;
+        const bool is_told = find_member_row(known.members, machine.name) != nullptr;
         if (is_told || !is_it(sought, machine.name, machine.address)) continue;
         view.explanations.push_back(explain_offline(machine));
     }

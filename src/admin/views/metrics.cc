@@ -166,7 +166,7 @@ void write_own_applications(Exposition& out, const MetricsView& view) {
 }
 
 /// The upstreams of one application, counted.
-struct Pool {
+struct UpstreamPool {
     StateCounts states{};
     std::size_t in_rotation = 0;
 
@@ -180,8 +180,8 @@ struct Pool {
 
 /// By application name, which several applications may claim. One total if `rows_each` samples for
 /// each name would exceed metric_rows_max.
-std::map<std::string_view, Pool> pools_of(const RoutesView& routes, std::size_t rows_each) {
-    std::map<std::string_view, Pool> pools;
+std::map<std::string_view, UpstreamPool> pools_of(const RoutesView& routes, std::size_t rows_each) {
+    std::map<std::string_view, UpstreamPool> pools;
     for (const RouteRow& route : routes.routes) pools[route.application].add(route);
     if (pools.size() * rows_each <= metric_rows_max) return pools;
     pools.clear();

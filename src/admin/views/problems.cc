@@ -26,7 +26,7 @@ bool is_about_offline_machine(const Problem& problem) {
     return problem.is(problems::machine_offline) || problem.is(problems::node_not_running);
 }
 
-void write_problem(JsonWriter& json, const ReportedProblem& entry) {
+void write_reported_problem(JsonWriter& json, const ReportedProblem& entry) {
     const Problem& problem = entry.problem;
     json.begin_object();
     json.field("code", problem.code());
@@ -139,7 +139,7 @@ void write_problems(JsonWriter& json, const Judgement& judgement) {
             .first(std::min(judgement.problems.size(), problems_written_max));
     json.field("problem_count", judgement.problems.size());
     json.begin_list("problems");
-    for (const ReportedProblem& entry : written) write_problem(json, entry);
+    for (const ReportedProblem& entry : written) write_reported_problem(json, entry);
     json.end_list();
     json.list_field("warnings", warnings_of(judgement));
     std::vector<std::string> doubts;

@@ -98,7 +98,7 @@ void write_withheld(JsonWriter& json, const std::vector<WithheldRow>& withheld) 
     json.end_list();
 }
 
-void write_certificates(JsonWriter& json, const StatusView& view) {
+void write_certificate_list(JsonWriter& json, const StatusView& view) {
     json.begin_list();
     for (const CertificateRow& row : view.certificates) {
         json.begin_object();
@@ -337,7 +337,7 @@ std::string status_json(const StatusView& view) {
     if (view.tunnel) json.raw_field("tunnel", ascii_json_text(struct_json(*view.tunnel)));
     if (!view.certificates.empty()) {
         json.key("certificates");
-        write_certificates(json, view);
+        write_certificate_list(json, view);
     }
     if (!view.waiting_certificates.empty()) {
         json.key("waiting_certificates");

@@ -52,7 +52,7 @@ std::string silence_text(const SurveyRow& member) {
     return "";
 }
 
-void write_member(JsonWriter& json, const SurveyRow& member) {
+void write_surveyed_member(JsonWriter& json, const SurveyRow& member) {
     json.begin_object();
     json.field("name", member.name);
     json.field("address", member.address);
@@ -237,7 +237,7 @@ std::string survey_json(const SurveyView& view) {
     }
     json.end_list();
     json.begin_list("members");
-    for (const SurveyRow& member : view.members) write_member(json, member);
+    for (const SurveyRow& member : view.members) write_surveyed_member(json, member);
     json.end_list();
     json.key("keys");
     write_keys(json, view);

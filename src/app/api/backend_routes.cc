@@ -41,7 +41,7 @@ struct Parts {
     boost::asio::io_context& loop;
 };
 
-std::optional<std::string> read_application(Fields& fields, const Backend& backend) {
+std::optional<std::string> read_application_name(Fields& fields, const Backend& backend) {
     const auto typed = fields.text("application");
     if (!typed) return std::nullopt;
     const Result<std::string> name = admin::application_meant(backend.applications(), *typed);
@@ -62,7 +62,7 @@ void read_deploy(Fields& fields, Wish& wish) {
         fields.refuse("application", "must be an application name");
 }
 
-void read_maintenance(Fields& fields, Wish& wish) {
+void read_maintenance_fields(Fields& fields, Wish& wish) {
     wish.on = fields.flag("on");
     wish.reason = fields.text("reason").value_or("");
     for (const char* const key : {"node", "all-balancers"}) {
@@ -176,7 +176,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
             }
             Wish wish;
             const Result<void> valid = read_body(request.body, [&](Fields& fields) {
-                wish.application = read_application(fields, *backend);
+                wish.application = read_application_name(fields, *backend);
                 read(fields, wish);
             });
             if (!valid) return reply->send(admin::problem(400, valid.error().message));
@@ -187,7 +187,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
     router.post("/v1/ready", action(make_ready, read_wait), "/v1/status");
     router.post("/v1/deploy", action(deploy, read_deploy), "/v1/status");
     const auto maintenance = [backend, of_node = std::move(of_node),
-                              own = action(maintain, read_maintenance)](
+                              own = action(maintain, read_maintenance_fields)](
                                  const admin::Request& request, const Reply& reply) {
         const Json body = parse_json(request.body).value_or(Json());
         const bool is_own = backend != nullptr && !backend->applications().empty() &&
@@ -204,7 +204,7 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
         std::string application;
         std::optional<std::uint8_t> weight;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
-            application = read_application(fields, *backend).value_or("");
+            application = read_application_name(fields, *backend).value_or("");
             if (application.empty()) fields.refuse("application", "must be an application name");
             if (const auto said = fields.number("weight", 1, service::announced_weight_max)) {
                 weight = static_cast<std::uint8_t>(*said);

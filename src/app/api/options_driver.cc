@@ -9,6 +9,7 @@
 #include "plan/sites/file_review.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
+#include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

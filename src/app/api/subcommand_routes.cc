@@ -81,7 +81,8 @@ class VerbRunner {
 
 /// Answers with the output of a subcommand, as JSON or as text. If the subcommand reports a
 /// problem, the response is marked as degraded.
-HttpRouter::Action view_of(std::shared_ptr<VerbRunner> verbs, std::vector<std::string> words) {
+HttpRouter::Action subcommand_view(std::shared_ptr<VerbRunner> verbs,
+                                   std::vector<std::string> words) {
     return [verbs = std::move(verbs), words = std::move(words)](const admin::Request& request,
                                                                 const Reply& reply) {
         const Result<admin::Format> format = admin::format_of(request);
@@ -134,9 +135,9 @@ void push_seed(VerbRunner& verbs, const admin::Request& request, const Reply& re
 
 void add_verb_pages(HttpRouter& router, const std::string& config_path) {
     const auto verbs = std::make_shared<VerbRunner>(router.loop(), config_path);
-    router.get_later("/v1/doctor", view_of(verbs, {"doctor"}));
-    router.get_later("/v1/seeds", view_of(verbs, {"seed", "list"}));
-    router.get_later("/v1/seeds/living", view_of(verbs, {"seed", "get"}));
+    router.get_later("/v1/doctor", subcommand_view(verbs, {"doctor"}));
+    router.get_later("/v1/seeds", subcommand_view(verbs, {"seed", "list"}));
+    router.get_later("/v1/seeds/living", subcommand_view(verbs, {"seed", "get"}));
     router.get_later("/v1/debug",
                      [verbs](const auto&, const Reply& reply) { send_archive(*verbs, reply); });
     router.post("/v1/seeds/push", [verbs](const auto& request, const Reply& reply) {

@@ -16,7 +16,7 @@
 namespace scrimp::app {
 namespace {
 
-std::int64_t microseconds_of(Duration duration) {
+std::int64_t whole_microseconds(Duration duration) {
     return std::chrono::duration_cast<std::chrono::microseconds>(duration).count();
 }
 
@@ -34,7 +34,8 @@ admin::SurveyRow surveyed_row(const swim::Member& member, service::Role role) {
     if (member.probed != swim::Probed::ByPacket) return row;
     row.pinged = admin::Pinged::Answered;
     row.ways.udp_to = row.ways.udp_from = true;
-    if (member.round_trip() > Duration{}) row.round_trip_us = microseconds_of(member.round_trip());
+    if (member.round_trip() > Duration{})
+        row.round_trip_us = whole_microseconds(member.round_trip());
     return row;
 }
 
@@ -50,8 +51,8 @@ void add_answer(admin::SurveyRow& row, const service::Surveyed& found) {
                 .udp_from = found.from.packet,
                 .tcp_to = found.to.stream,
                 .tcp_from = found.from.stream};
-    row.round_trip_us = microseconds_of(found.round_trip);
-    row.clock_offset_us = microseconds_of(found.clock_offset);
+    row.round_trip_us = whole_microseconds(found.round_trip);
+    row.clock_offset_us = whole_microseconds(found.clock_offset);
     add_facts(row, found.facts);
 }
 

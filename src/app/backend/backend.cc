@@ -137,7 +137,7 @@ bool has_moved_application(const std::vector<service::Application>& before,
     });
 }
 
-std::vector<std::string> names_of(const Config& config) {
+std::vector<std::string> application_names(const Config& config) {
     std::vector<std::string> names;
     for (const service::Application& application : config.applications) {
         names.push_back(application.name.text());
@@ -190,7 +190,7 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
       applications_(config.applications),
       checks_(config.checks),
       devices_(loop, [this] { handle_devices(); }),
-      names_(names_of(config)),
+      names_(application_names(config)),
       file_(config.state_dir, config.state_name()),
       repeated_(loop, runtime::log_line),
       earlier_balancers_(applications_,
@@ -329,7 +329,7 @@ void Backend::apply(const Config& config, std::function<void()> known) {
                               : new_checks_longest;
     drain_ = config.drain;
     applications_ = config.applications;
-    names_ = names_of(config);
+    names_ = application_names(config);
     earlier_balancers_.set_applications(applications_);
     checks_ = config.checks;
     devices_.set_applications(applications_);

@@ -14,9 +14,9 @@ namespace {
 
 /// Lines in one pass. A host with a hundred applications that goes into maintenance needs no
 /// hundred.
-constexpr std::size_t told_max = 20;
+constexpr std::size_t logged_upstreams_max = 20;
 
-std::string line_of(const service::UpstreamStatus& status) {
+std::string log_line_of(const service::UpstreamStatus& status) {
     const std::string application = status.application->name.text();
     if (status.condition.state == service::Availability::Healthy) {
         return application + " on " + status.member_name + " is healthy again";
@@ -83,12 +83,12 @@ void UpstreamLog::log_conditions(const Conditions& before,
         const bool is_news =
             is_unwell ? !was_unwell || known->second != each.condition
                       : was_unwell && each.condition.state == service::Availability::Healthy;
-        if (!is_news || ++told > told_max) continue;
+        if (!is_news || ++told > logged_upstreams_max) continue;
         repeated_.report(runtime::now(), each.application->name.text() + "\n" + each.member_name,
-                         runtime::LogLevel::Info, line_of(each));
+                         runtime::LogLevel::Info, log_line_of(each));
     }
-    if (told > told_max) {
-        budget_.info(counted(told - told_max, "further backend") +
+    if (told > logged_upstreams_max) {
+        budget_.info(counted(told - logged_upstreams_max, "further backend") +
                      " changed state too; see: scrimplb routes");
     }
 }

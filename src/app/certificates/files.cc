@@ -50,7 +50,7 @@ void drop_needless(std::vector<proxy::Certificate>& all,
 }
 
 /// Of two certificates from ACME, a newer wildcard replaces the one for a name that it covers.
-void drop_replaced(std::vector<proxy::Certificate>& all) {
+void drop_replaced_certificates(std::vector<proxy::Certificate>& all) {
     std::vector<proxy::Certificate> found;
     std::ranges::copy_if(all, std::back_inserter(found), [](const auto& each) {
         return each.is_obtained() && each.domains.front().text().starts_with('*');
@@ -426,7 +426,7 @@ void CertificateFiles::refresh(std::int64_t now) {
     read_fallback();
     if (!fallback_fault_.empty()) faults.push_back(fallback_fault_);
     drop_needless(all, fallback_, now);
-    drop_replaced(all);
+    drop_replaced_certificates(all);
     if (const auto provided = encrypted_.provide(all, now); !provided) {
         faults.push_back("copies for the proxy's workers cannot be written: " +
                          provided.error().message + "; the proxy needs more memory without them");

@@ -34,7 +34,7 @@ constexpr Duration look_interval_at_fault = std::chrono::seconds{10};
 constexpr Duration stamp_settles_after = std::chrono::seconds{15};
 
 /// How many lines are logged at the start or after a large change; one more line counts the rest.
-constexpr std::size_t told_max = 20;
+constexpr std::size_t logged_certificates_max = 20;
 
 /// How many entries problems() lists, since they must fit on a screen.
 constexpr std::size_t faults_max = 5;
@@ -72,9 +72,10 @@ std::string domains_of(const proxy::Certificate& certificate) {
 }
 
 void log_some(const std::vector<std::string>& lines, void (*log)(std::string_view)) {
-    for (std::size_t i = 0; i < std::min(lines.size(), told_max); ++i) log(lines[i]);
-    if (lines.size() > told_max) {
-        log("certificates: " + counted(lines.size() - told_max, "similar message") + " omitted");
+    for (std::size_t i = 0; i < std::min(lines.size(), logged_certificates_max); ++i) log(lines[i]);
+    if (lines.size() > logged_certificates_max) {
+        log("certificates: " + counted(lines.size() - logged_certificates_max, "similar message") +
+            " omitted");
     }
 }
 

@@ -36,7 +36,7 @@ Result<NodeClient> client_of(const AdminOptions& options) {
 }
 
 /// The answer as this terminal shows it.
-std::string shown(const AdminOptions& options, const std::string& text) {
+std::string shown_response(const AdminOptions& options, const std::string& text) {
     return options.format == "text" && shows_colours() ? painted(text) : text;
 }
 
@@ -51,7 +51,7 @@ int watch(const AdminOptions& options, const std::string& target) {
         const auto answer = ask_node(options, target);
         const std::string text = answer ? answer->body : answer.error().message + "\n";
         if (is_terminal) {
-            print(clear_screen + shown(options, text));
+            print(clear_screen + shown_response(options, text));
         } else if (text != before) {
             print(text + "\n");
         }
@@ -96,7 +96,7 @@ int ask_and_print(const AdminOptions& options, const std::string& target) {
     if (options.watches) return watch(options, target);
     const auto answer = ask_node(options, target);
     if (!answer) return report_error(answer.error().message);
-    print(shown(options, answer->body));
+    print(shown_response(options, answer->body));
     return answer->degraded ? exit_degraded : 0;
 }
 

@@ -101,7 +101,7 @@ std::string run_in_foreground(std::vector<std::string> command) {
                                     : "failed with status " + std::to_string(WEXITSTATUS(status));
 }
 
-int deploy(const Words& words) {
+int run_deploy(const Words& words) {
     return act(words, "/v1/deploy", Json::object(), [&words](const std::string& ticket) {
         Json body = {{"ticket", ticket}};
         if (std::string failure = run_in_foreground(words.command); !failure.empty()) {
@@ -137,7 +137,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     add_timeout(*deployment, *deploys);
     add_where(*deployment, admin_of(deploys));
     deployment->footer(deploy_footer);
-    verbs.push_back({deployment, [deploys] { return deploy(*deploys); }});
+    verbs.push_back({deployment, [deploys] { return run_deploy(*deploys); }});
 
     const auto drains = std::make_shared<Words>();
     CLI::App* const drain =

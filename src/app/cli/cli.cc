@@ -189,7 +189,7 @@ std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
 }
 
 /// Returns the exit status if the words are wrong, or ask for the help or the version.
-std::optional<int> parse_words(CLI::App& cli, const std::vector<std::string>& words) {
+std::optional<int> parse_command_line(CLI::App& cli, const std::vector<std::string>& words) {
     if (has_unknown_command(cli, words))
         return report_parse_error(cli, CLI::ExtrasError(words), words);
     const std::vector<std::string> rewritten = rewrite_go_flags(words);
@@ -264,7 +264,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
                        "Check or apply a proxy configuration through scrimplb-activate, the helper "
                        "that runs as root");
 
-    if (const std::optional<int> status = parse_words(cli, words)) return status;
+    if (const std::optional<int> status = parse_command_line(cli, words)) return status;
     for (const Verb& verb : verbs) {
         if (verb.command->parsed()) return run_with_hints(verb, cli, words);
     }

@@ -61,13 +61,13 @@ struct NodeWords {
 };
 
 /// Invalid UTF-8 is replaced by U+FFFD, so that the node can report the wrong argument.
-int act(const NodeWords& words, const std::string& path, const Json& body) {
+int send_node_action(const NodeWords& words, const std::string& path, const Json& body) {
     return act_and_print(words.admin, path, body);
 }
 
 /// Users of certbot expect `revoke` to take a domain, but a node's name may look like one too.
 int revoke_node(const NodeWords& words) {
-    const int status = act(words, "/v1/revoke", {{"node", words.node}});
+    const int status = send_node_action(words, "/v1/revoke", {{"node", words.node}});
     if (status == 0 || !plan::looks_like_site(words.node)) return status;
     return report_error(
         "`revoke` removes a machine. To revoke a certificate, see \"Account and keys\" in tls.md",
@@ -87,12 +87,14 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         return std::pair(command, words);
     };
     add("leave", "Drain this node, leave the cluster and stop", leave_footer,
-        [](const NodeWords& words) { return act(words, "/v1/leave", Json::object()); });
+        [](const NodeWords& words) {
+            return send_node_action(words, "/v1/leave", Json::object());
+        });
 
     const auto [join, joined] =
         add("join", "Join a cluster through the nodes at these addresses", join_footer,
             [](const NodeWords& words) {
-                return act(words, "/v1/join", {{"addresses", words.addresses}});
+                return send_node_action(words, "/v1/join", {{"addresses", words.addresses}});
             });
     join->add_option("address", joined->addresses, "The address of a node")
         ->type_name("ADDRESS[:PORT]")
@@ -101,7 +103,7 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
     const auto [force, forced] =
         add("force-leave", "Remove a permanently offline machine from the cluster",
             force_leave_footer, [](const NodeWords& words) {
-                return act(words, "/v1/force-leave", {{"node", words.node}});
+                return send_node_action(words, "/v1/force-leave", {{"node", words.node}});
             });
     force->add_option("node", forced->node, "The node's name")->type_name("NODE")->required();
 
@@ -114,7 +116,7 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
     const auto [release, released] =
         add("release", "Remove a site that no longer has backends (on a balancer)", release_footer,
             [](const NodeWords& words) {
-                return act(words, "/v1/release", {{"application", words.application}});
+                return send_node_action(words, "/v1/release", {{"application", words.application}});
             });
     release
         ->add_option("app", released->application,
@@ -123,7 +125,9 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         ->required();
 
     add("reload", "Reload the configuration without a restart", reload_footer,
-        [](const NodeWords& words) { return act(words, "/v1/reload", Json::object()); });
+        [](const NodeWords& words) {
+            return send_node_action(words, "/v1/reload", Json::object());
+        });
 }
 
 }  // namespace scrimp::app

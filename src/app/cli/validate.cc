@@ -85,7 +85,8 @@ void print_json(const Findings& findings) {
 }
 
 /// Returns the exit status. `fixed` is the file as we would write it.
-int print(const ValidateOptions& options, const Findings& findings, const std::string& fixed) {
+int print_findings(const ValidateOptions& options, const Findings& findings,
+                   const std::string& fixed) {
     const bool valid = findings.mistakes.empty();
     if (!options.fix && options.format == "json") {
         print_json(findings);
@@ -146,15 +147,17 @@ int validate_applications(const ValidateOptions& options, const std::vector<Text
                 .append(checked.error().message);
             continue;
         }
-        if (options.fix) return print(options, {file.path, checked->warnings}, checked->canonical);
+        if (options.fix)
+            return print_findings(options, {file.path, checked->warnings}, checked->canonical);
         applications += checked->applications;
     }
-    if (!findings.mistakes.empty()) return print(options, findings, "");
+    if (!findings.mistakes.empty()) return print_findings(options, findings, "");
     const auto node = running_node(options.admin);
     if (!node) return report_error(node.error().message, exit_failed);
     const Result<plan::FileReview> review = check_files_together(files, *node);
     if (!review)
-        return print(options, {.path = findings.path, .mistakes = review.error().message}, "");
+        return print_findings(options, {.path = findings.path, .mistakes = review.error().message},
+                              "");
     for (const auto* const lines : {&review->warnings, &review->openings, &review->outages}) {
         findings.warnings.insert(findings.warnings.end(), lines->begin(), lines->end());
     }
@@ -169,7 +172,7 @@ int validate_applications(const ValidateOptions& options, const std::vector<Text
         findings.objection =
             "a guard would be missing or bypassed. If you intend that, add --drop-guards";
     }
-    return print(options, findings, "");
+    return print_findings(options, findings, "");
 }
 
 /// Names the application files that --fix would change, since it prints one file at a time.
@@ -206,7 +209,7 @@ int validate(ValidateOptions options) {
         config && options.fix ? load_canonical(path) : Result<std::string>();
     if (!config || !fixed) {
         const Error& error = config ? fixed.error() : config.error();
-        return print(options, {.path = path, .mistakes = error.message}, "");
+        return print_findings(options, {.path = path, .mistakes = error.message}, "");
     }
     std::ranges::move(unusable_paths(*config), std::back_inserter(config->warnings));
     std::ranges::move(
@@ -223,9 +226,9 @@ int validate(ValidateOptions options) {
     if (config->has_applications) {
         kind += " with " + counted(config->applications.size(), "application");
     }
-    return print(options,
-                 {.path = path, .warnings = std::move(config->warnings), .kind = std::move(kind)},
-                 *fixed);
+    return print_findings(
+        options, {.path = path, .warnings = std::move(config->warnings), .kind = std::move(kind)},
+        *fixed);
 }
 
 }  // namespace

@@ -41,7 +41,7 @@ std::string why_read_only(const std::string& provider) {
 
 /// Starts an asynchronous request and runs the loop until it is answered.
 template <class Answer, class Ask>
-Answer answer_of(boost::asio::io_context& loop, Ask ask) {
+Answer wait_for_result(boost::asio::io_context& loop, Ask ask) {
     std::optional<Answer> answer;
     ask([&](Answer given) {
         answer = std::move(given);
@@ -76,7 +76,7 @@ admin::SeedsView list_seeds(const Config& config) {
         if (provider.expires) settings["expiry"] = providers::expiry_longest;
         // Cannot fail: load_config() has opened the same provider before.
         const auto store = *provider.open(settings, loop);
-        const auto listing = answer_of<Result<providers::SeedListing>>(
+        const auto listing = wait_for_result<Result<providers::SeedListing>>(
             loop, [&](auto done) { store->list(std::move(done)); });
         if (listing) {
             const auto given = seed::Settings::read(choice.config, provider.settings);
@@ -100,13 +100,13 @@ Result<Endpoint> find_living_seed(const Config& config,
     std::vector<Endpoint> tried;
     // Each further fetch goes on to the next provider in the chain.
     for (std::size_t i = 0; i < config.providers.size(); ++i) {
-        const auto seeds = answer_of<Result<std::vector<Endpoint>>>(
+        const auto seeds = wait_for_result<Result<std::vector<Endpoint>>>(
             loop, [&](auto done) { store->fetch(std::move(done)); });
         if (!seeds) return tl::unexpected(seeds.error());
         for (const Endpoint& seed : *seeds | std::views::reverse) {
             if (std::ranges::find(tried, seed) != tried.end()) continue;
             tried.push_back(seed);
-            const auto lives = answer_of<Result<void>>(loop, [&](auto done) {
+            const auto lives = wait_for_result<Result<void>>(loop, [&](auto done) {
                 runtime::ask_member(loop, seed, config.gossip.envelope, seed_patience,
                                     std::move(done));
             });
@@ -132,7 +132,7 @@ Result<std::string> publish_seed(const Config& config, const Endpoint& seed) {
             add(unable, why_read_only(choice.name));
             continue;
         }
-        const auto outcome = answer_of<Result<void>>(
+        const auto outcome = wait_for_result<Result<void>>(
             loop, [&](auto done) { store->publish(seed, std::move(done)); });
         outcome ? add(published, choice.name)
                 : add(faults, choice.name + ": " + outcome.error().message);

@@ -18,13 +18,13 @@ namespace scrimp::app {
 
 namespace {
 
-using Json = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 using wire::Tree;
 
 /// Visits the field table and adds one JSON member for each field.
 class FieldPrinter {
   public:
-    explicit FieldPrinter(Json& out) : out_(out) {}
+    explicit FieldPrinter(OrderedJson& out) : out_(out) {}
     void operator()(std::string_view name, const auto& value) { out_[name] = print(value); }
     void unless_empty(std::string_view name, std::uint16_t value) {
         if (value != 0) out_[name] = value;
@@ -34,17 +34,17 @@ class FieldPrinter {
     }
 
   private:
-    static Json print(const std::string& value) { return value; }
-    static Json print(const Bytes& value) { return to_hex(value); }
-    static Json print(const wire::OptionalBytes& value) {
-        return value ? Json(to_hex(*value)) : Json();
+    static OrderedJson print(const std::string& value) { return value; }
+    static OrderedJson print(const Bytes& value) { return to_hex(value); }
+    static OrderedJson print(const wire::OptionalBytes& value) {
+        return value ? OrderedJson(to_hex(*value)) : OrderedJson();
     }
-    static Json print(std::integral auto value) { return value; }
+    static OrderedJson print(std::integral auto value) { return value; }
 
-    Json& out_;
+    OrderedJson& out_;
 };
 
-void print_fields(Json& out, const auto& body) {
+void print_fields(OrderedJson& out, const auto& body) {
     FieldPrinter printer(out);
     wire::visit_fields(printer, body);
 }
@@ -53,25 +53,25 @@ std::string error_text(const wire::Refusal& refusal) {
     return std::string(name_of(refusal.reason)) + ": " + refusal.detail;
 }
 
-Json object(std::string_view type) {
-    Json out;
+OrderedJson object(std::string_view type) {
+    OrderedJson out;
     out["type"] = type;
     return out;
 }
 
-Json object(wire::MessageType type) {
+OrderedJson object(wire::MessageType type) {
     return object(name_of(type));
 }
 
-Json print_user(const wire::User& user) {
-    Json out = object(wire::MessageType::User);
+OrderedJson print_user(const wire::User& user) {
+    OrderedJson out = object(wire::MessageType::User);
     out["Payload"] = to_hex(user.payload);
     return out;
 }
 
-Json print_message(const wire::Message& message) {
+OrderedJson print_message(const wire::Message& message) {
     if (const auto* user = std::get_if<wire::User>(&message)) return print_user(*user);
-    Json out = object(wire::type_of(message));
+    OrderedJson out = object(wire::type_of(message));
     std::visit(Overloaded{
                    [](const wire::User&) {},
                    [&](const auto& body) { print_fields(out, body); },
@@ -80,13 +80,13 @@ Json print_message(const wire::Message& message) {
     return out;
 }
 
-Json print_push_pull(const wire::PushPull& state) {
-    Json out = object(wire::MessageType::PushPull);
+OrderedJson print_push_pull(const wire::PushPull& state) {
+    OrderedJson out = object(wire::MessageType::PushPull);
     print_fields(out,
                  wire::PushPullHeader{state.join, state.nodes.size(), state.user_state.size()});
-    out["NodeStates"] = Json::array();
+    out["NodeStates"] = OrderedJson::array();
     for (const wire::NodeState& node : state.nodes) {
-        Json printed = object("pushNodeState");
+        OrderedJson printed = object("pushNodeState");
         print_fields(printed, node);
         out["NodeStates"].push_back(std::move(printed));
     }
@@ -94,9 +94,9 @@ Json print_push_pull(const wire::PushPull& state) {
     return out;
 }
 
-Json print_stream_message(const wire::StreamMessage& message) {
+OrderedJson print_stream_message(const wire::StreamMessage& message) {
     const auto print = [](wire::MessageType type, const auto& body) {
-        Json out = object(type);
+        OrderedJson out = object(type);
         print_fields(out, body);
         return out;
     };
@@ -111,16 +111,16 @@ Json print_stream_message(const wire::StreamMessage& message) {
         message);
 }
 
-Json print_layer(const wire::Layer& layer) {
+OrderedJson print_layer(const wire::Layer& layer) {
     return std::visit(
         Overloaded{
             [](const wire::LabelLayer& label) {
-                Json out = object(wire::MessageType::HasLabel);
+                OrderedJson out = object(wire::MessageType::HasLabel);
                 out["Label"] = label.label;
                 return out;
             },
             [](const wire::SealLayer& seal) {
-                Json out = object(wire::MessageType::Encrypt);
+                OrderedJson out = object(wire::MessageType::Encrypt);
                 out["Version"] = seal.sealing.version;
                 out["Nonce"] = to_hex(seal.sealing.nonce);
                 out["Key"] = seal.sealing.key;
@@ -133,19 +133,20 @@ Json print_layer(const wire::Layer& layer) {
         layer);
 }
 
-Json print_refusal(const wire::Refusal& refusal, ByteView bytes) {
-    Json out = bytes.empty() ? object("unknown") : object(static_cast<wire::MessageType>(bytes[0]));
+OrderedJson print_refusal(const wire::Refusal& refusal, ByteView bytes) {
+    OrderedJson out =
+        bytes.empty() ? object("unknown") : object(static_cast<wire::MessageType>(bytes[0]));
     out["error"] = error_text(refusal);
     out["bytes"] = to_hex(bytes);
     return out;
 }
 
-Json print_tree(const Tree& tree) {
+OrderedJson print_tree(const Tree& tree) {
     return std::visit(
         Overloaded{
             [&](const wire::Layer& layer) {
-                Json out = print_layer(layer);
-                out["messages"] = Json::array();
+                OrderedJson out = print_layer(layer);
+                out["messages"] = OrderedJson::array();
                 for (const Tree& part : tree.parts) out["messages"].push_back(print_tree(part));
                 return out;
             },
@@ -166,7 +167,7 @@ const wire::Refusal* root_refusal(const Tree& tree) {
 }
 
 /// Decodes a payload as a node with `envelope` would.
-Tree read(wire::Transport transport, ByteView payload, const wire::Envelope& envelope) {
+Tree decode_payload(wire::Transport transport, ByteView payload, const wire::Envelope& envelope) {
     if (transport == wire::Transport::Packet) return wire::read_packet_tree(payload, envelope);
     // Only the dialer sends the label header, so a stream without one is decoded as an answer.
     const bool labelled = !payload.empty() &&
@@ -178,8 +179,9 @@ Tree read(wire::Transport transport, ByteView payload, const wire::Envelope& env
 
 /// Decodes strictly first. If the label or encryption is wrong, decodes again without these checks,
 /// so that the content is shown beside the error.
-Json print_payload(wire::Transport transport, ByteView payload, const wire::Envelope& envelope) {
-    const Tree strict = read(transport, payload, envelope);
+OrderedJson print_payload(wire::Transport transport, ByteView payload,
+                          const wire::Envelope& envelope) {
+    const Tree strict = decode_payload(transport, payload, envelope);
     const wire::Refusal* refusal = root_refusal(strict);
     const bool of_envelope =
         refusal != nullptr && (refusal->reason == wire::Reason::LabelMismatch ||
@@ -189,9 +191,9 @@ Json print_payload(wire::Transport transport, ByteView payload, const wire::Enve
     wire::Envelope lenient = envelope;
     lenient.verify_incoming = false;
     if (const auto header = wire::read_label(payload)) lenient.label = header->label;
-    const Tree tree = read(transport, payload, lenient);
+    const Tree tree = decode_payload(transport, payload, lenient);
     if (has_refusal(tree)) return print_tree(strict);
-    Json out = print_tree(tree);
+    OrderedJson out = print_tree(tree);
     out["error"] = error_text(*refusal);
     return out;
 }
@@ -214,10 +216,10 @@ std::optional<Line> parse_line(std::string_view line) {
                 *std::move(payload)};
 }
 
-Json print_line(std::string_view line, std::size_t number, const wire::Envelope& envelope) {
+OrderedJson print_line(std::string_view line, std::size_t number, const wire::Envelope& envelope) {
     if (const auto parsed = parse_line(line))
         return print_payload(parsed->transport, parsed->payload, envelope);
-    Json out = object("badLine");
+    OrderedJson out = object("badLine");
     out["line"] = number;
     out["error"] = "a payload is written 'udp HEX' or 'tcp HEX'";
     return out;
@@ -258,7 +260,7 @@ int wire_decode(std::istream& in, std::ostream& out, std::ostream& errors,
         line.resize(last + 1);
         // Names may contain invalid UTF-8, which becomes U+FFFD.
         out << print_line(line, number, *envelope)
-                   .dump(-1, ' ', false, Json::error_handler_t::replace)
+                   .dump(-1, ' ', false, OrderedJson::error_handler_t::replace)
             << '\n';
     }
     return 0;

@@ -52,7 +52,7 @@ Result<std::string> domain_pattern(const std::string& text) {
     return checked_pattern(lower(text));
 }
 
-Result<Network> network_of(const std::string& text) {
+Result<Network> parse_admitted_network(const std::string& text) {
     Result<Network> network = parse_network(text);
     // The message of parse_network() begins with the text.
     if (!network) return fail("is not a network: " + network.error().message);
@@ -66,7 +66,7 @@ constexpr auto rule_table = std::to_array<KeyRow<service::AdmissionRule>>({
     {"cidrs", takes::filled_list(takes::network, service::scope_entries_max), in_words("all"),
      Shown::All, Needs::Reload, "networks of the nodes' addresses",
      [](const Setting& key, auto& to) {
-         read_entries(key, to.networks, network_of, canonical::network);
+         read_entries(key, to.networks, parse_admitted_network, canonical::network);
      }},
     {"domains", takes::filled_list(takes::text, service::scope_entries_max), in_words("all"),
      Shown::All, Needs::Reload, "patterns of domains that the nodes may announce",

@@ -67,7 +67,7 @@ bool inherits_from_same_page(const std::string& path, const std::string& other,
            service::weaker_rules(service::apply({of_other}, inherited), inherited).empty();
 }
 
-Result<void> read_entries(Json& entries, service::Application& application) {
+Result<void> read_path_entries(Json& entries, service::Application& application) {
     const service::Options& own = *application.options;
     if (!service::has_requests(application) || !own.client_ca.empty()) {
         return fail(
@@ -126,7 +126,7 @@ std::vector<KeySpec> path_option_keys() {
 Result<void> read_path_options(Json& object, service::Application& application) {
     const auto entries = object.find(path_options_key);
     if (entries == object.end() || entries->empty()) return {};
-    const Result<void> read = read_entries(*entries, application);
+    const Result<void> read = read_path_entries(*entries, application);
     return read ? read : fail(std::string(path_options_key) + ": " + read.error().message);
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class Findings {
+class PathFindings {
   public:
     /// A file or directory that must be there.
     void read(const std::string& key, const std::string& path) {
@@ -62,13 +62,13 @@ class Findings {
 };
 
 /// The first word of a command, if it is a path; others are looked for in $PATH.
-std::string program_of(const std::optional<proxy::Command>& command) {
+std::string command_program(const std::optional<proxy::Command>& command) {
     const bool is_path = command && !command->empty() && command->front().starts_with('/');
     return is_path ? command->front() : "";
 }
 
 void check_settings_paths(const std::string& section, const nlohmann::json& settings,
-                          Findings& findings) {
+                          PathFindings& findings) {
     for (const auto& [key, value] : settings.items()) {
         if (!value.is_string()) continue;
         const auto& path = value.get_ref<const std::string&>();
@@ -77,7 +77,7 @@ void check_settings_paths(const std::string& section, const nlohmann::json& sett
     }
 }
 
-void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
+void check_balancer_paths(const LoadBalancerConfig& given, PathFindings& findings) {
     const std::string section = "load-balancer-config.";
     // The helper behind activation-socket writes as root.
     if (given.rollout.activation_socket.empty()) {
@@ -92,8 +92,8 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
     if (const auto& https = given.render.automatic_https)
         findings.read(section + "automatic-https.eab-key-file", https->eab_key_path);
     findings.read(section + "certificate-directory", given.tls.certificate_directory);
-    findings.read(section + "check-command", program_of(given.check_command));
-    findings.read(section + "reload-command", program_of(given.reload_command));
+    findings.read(section + "check-command", command_program(given.check_command));
+    findings.read(section + "reload-command", command_program(given.reload_command));
     const bool serves =
         !given.generator_target.empty() && given.generator != proxy::default_generator;
     if (!serves || given.render.tls_chain_path == default_chain_path) return;
@@ -106,7 +106,7 @@ void check_balancer_paths(const LoadBalancerConfig& given, Findings& findings) {
 }  // namespace
 
 std::vector<std::string> unusable_paths(const Config& config) {
-    Findings findings;
+    PathFindings findings;
     // The node creates the directory itself, but not those above it.
     findings.place("state-dir", config.state_dir);
     if (config.load_balancer) check_balancer_paths(config.load_balancer_config, findings);

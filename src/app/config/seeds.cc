@@ -28,7 +28,7 @@ constexpr int publications_per_expiry = 3;
 /// Returns the object at `key` without null members, which count as not given; empty if the key is
 /// missing. The values get their canonical spelling, which helpers
 /// understand.
-Json read_settings(Fields& fields, std::string_view key, seed::SettingRows rows) {
+Json read_provider_settings(Fields& fields, std::string_view key, seed::SettingRows rows) {
     Json kept = Json::object();
     Json* object = fields.object(key);
     if (object == nullptr) return kept;
@@ -79,7 +79,8 @@ void read_provider(Fields& fields, Config& config) {
     const std::string name = fields.trimmed_text("provider").value_or("");
     const auto provider = providers::find_provider(name);
     const auto rows = provider ? (*provider)->settings : seed::SettingRows();
-    ProviderChoice choice{.name = "", .config = read_settings(fields, "provider-config", rows)};
+    ProviderChoice choice{.name = "",
+                          .config = read_provider_settings(fields, "provider-config", rows)};
     if (name.empty()) return;
     if (!provider) {
         fields.refuse("provider", provider.error().message);
@@ -136,7 +137,7 @@ void read_resolver(Fields& fields, Config& config) {
     const std::string name = fields.trimmed_text("resolver").value_or("");
     const auto resolver = providers::find_resolver(name);
     const auto rows = resolver ? (*resolver)->settings : seed::SettingRows();
-    config.resolver_config = read_settings(fields, "resolver-config", rows);
+    config.resolver_config = read_provider_settings(fields, "resolver-config", rows);
     if (name.empty()) return;
     if (!resolver) {
         fields.refuse("resolver", resolver.error().message);

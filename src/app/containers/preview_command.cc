@@ -36,8 +36,9 @@ const proxy::Generator& installed_generator() {
 }
 
 /// The result is empty on a backend that cannot reach a balancer.
-std::vector<plan::Evaluation> ask_balancers(const plan::Proposal& proposal,
-                                            const Result<Config>& config, bool is_balancer) {
+std::vector<plan::Evaluation> evaluate_on_balancers(const plan::Proposal& proposal,
+                                                    const Result<Config>& config,
+                                                    bool is_balancer) {
     std::vector<plan::Evaluation> evaluations;
     if (config && config->load_balancer == is_balancer) {
         evaluations = NodeClient(admin_socket_of(*config))
@@ -150,7 +151,7 @@ Result<bool> print_preview(const WatcherSettings& settings) {
         return std::ranges::binary_search(move.proposal.names, each.name.folded());
     });
     const MovePreview preview =
-        preview_move(move, ask_balancers(move.proposal, config, host.is_balancer),
+        preview_move(move, evaluate_on_balancers(move.proposal, config, host.is_balancer),
                      settings.main_file == packaged::main_file ? "" : settings.main_file);
     std::fputs(runtime::with_local_commands(preview.text).c_str(), stdout);
     return preview.is_ready;

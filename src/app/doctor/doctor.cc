@@ -85,7 +85,7 @@ void take_status(const admin::StatusAnswer& status, DoctorContext& context) {
     }
 }
 
-void ask_node(DoctorContext& context) {
+void collect_node_facts(DoctorContext& context) {
     context.node.own_version = SCRIMP_VERSION;
     if (context.node.socket.empty()) return;
     context.process = maker_of(context.node.socket, context.node.answer);
@@ -163,7 +163,7 @@ DoctorContext gather_context(const std::string& config_path) {
         context.mistakes = lines_of(config.error().message);
         context.node.socket = find_admin_socket("", "").value_or("");
     }
-    ask_node(context);
+    collect_node_facts(context);
     if (context.node_answers() && context.config && !context.config->bind.is_loopback()) {
         context.firewall = survey_firewalls(context);
     }

@@ -87,7 +87,7 @@ bool is_closed_to_us(const std::string& path) {
            (runtime::may_access(path, F_OK) || !runtime::may_access(folder_of(path), X_OK));
 }
 
-void read_certificate(admin::CertificateFacts& facts) {
+void read_certificate_facts(admin::CertificateFacts& facts) {
     const auto chain = runtime::read_file(facts.chain_path, pem_bytes_max);
     const auto key = runtime::read_secret(facts.key_path, pem_bytes_max);
     for (const std::string& path : {facts.chain_path, facts.key_path}) {
@@ -122,7 +122,7 @@ admin::CertificateFacts certificate_facts(const DoctorContext& context) {
     admin::CertificateFacts facts{.chain_path = given.render.tls_chain_path,
                                   .key_path = given.render.tls_key_path,
                                   .now = runtime::unix_seconds()};
-    read_certificate(facts);
+    read_certificate_facts(facts);
     if (!facts.fault.empty() || !given.rollout.activation_socket.empty()) return facts;
     const runtime::ScopedUser scoped_user(context.user);
     if (!runtime::may_access(facts.key_path, R_OK)) {

@@ -57,7 +57,7 @@ bool is_proved_by_http(const service::StepRequest& step) {
     return !step.proof.token.empty() && step.txt_name.empty();
 }
 
-StepResult result_of(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
+StepResult step_result(const Result<runtime::CommandEnd, runtime::StartFault>& end) {
     const std::string fault = runtime::describe_end(service::tls_check_program, end);
     return service::parse_step_result(end ? end->output : "")
         .value_or(StepResult{StepFate::Unavailable, fault});
@@ -170,7 +170,7 @@ void OrderDriver::fetch(const Step& step, const std::string& unpublished) {
         .errors_apart = true,
         .output_bytes_max = result_bytes_max};
     commands_.try_emplace(step.domain, loop_, spec, [this, step, unpublished](const auto& end) {
-        StepResult result = result_of(end);
+        StepResult result = step_result(end);
         if (result.fate != StepFate::Done && !unpublished.empty()) {
             result.reason += "; the challenge is not on every balancer: " + unpublished;
         }

@@ -37,7 +37,7 @@ namespace scrimp::app {
 namespace {
 
 /// Between looks at the interface and the configuration while the daemon does not ask.
-constexpr Duration look_interval = std::chrono::seconds{10};
+constexpr Duration tunnel_check_interval = std::chrono::seconds{10};
 
 service::TunnelHost host_of(const Config& config) {
     const TunnelSettings& tunnel = *config.tunnel;
@@ -50,7 +50,7 @@ std::filesystem::file_time_type configuration_time() {
     return std::filesystem::last_write_time(packaged::main_file, missing);
 }
 
-Result<void> check_key(const TunnelSettings& settings) {
+Result<void> check_tunnel_key(const TunnelSettings& settings) {
     return read_tunnel_public_key(packaged::tunnel_key).and_then([&](const std::string& key) {
         if (key == settings.public_key) return Result<void>();
         return Result<void>(fail(std::string(packaged::tunnel_key) + " is not the key of " +
@@ -93,7 +93,7 @@ class TunnelHelper {
         });
         if (!rules) return tl::unexpected(rules.error());
         rules_ = *std::move(rules);
-        return check_key(settings_)
+        return check_tunnel_key(settings_)
             .and_then([this] { return rules_->run(service::tunnel_table(host_)); })
             .and_then([this] { return rules_->restore_fallback(); })
             .and_then([this] { return interface_.create(settings_, packaged::tunnel_key); })
@@ -174,7 +174,7 @@ class TunnelHelper {
     }
 
     void look() {
-        timer_.arm(runtime::now() + look_interval);
+        timer_.arm(runtime::now() + tunnel_check_interval);
         if (std::exchange(configured_at_, configuration_time()) != configured_at_) reconfigure();
         forwarding_problem_ = forwarding_.allow(applied_.ports);
         const Result<std::string> dump = rules_->restore_fallback().and_then(TunnelInterface::dump);

@@ -14,6 +14,7 @@
 #include "service/application/single_option.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
+#include "text/text_format.h"
 
 namespace scrimp::plan {
 namespace {

@@ -260,7 +260,7 @@ data list_of(const Entries& entries,
     return list_of(std::move(items));
 }
 
-data domains_of(const service::Application& application) {
+data domain_list(const service::Application& application) {
     return list_of(
         application.domains, +[](data& item, const service::Domain& domain) {
             const std::string& text = domain.text();
@@ -482,7 +482,7 @@ data application_of(const service::Route& route, const service::Name& name, bool
     item.set("protocol", protocol);
     item.set("tls", data(tls));
     item.set("backend_tls", data(protocol.ends_with('s')));
-    item.set("domains", domains_of(application));
+    item.set("domains", domain_list(application));
     item.set("upstreams", upstreams_of(route));
     set_options(item, *application.options);
     return item;

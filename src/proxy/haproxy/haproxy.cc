@@ -67,7 +67,7 @@ constexpr std::size_t spare_places_in_all = 4096;
 /// HAProxy has one count for refused connections and for requests that got no answer. With fewer,
 /// requests would be lost when several backends die at once. With more, a request that kills its
 /// worker would kill more of them.
-constexpr int retries_max = 3;
+constexpr int haproxy_retries_max = 3;
 
 /// The path must be valid in any argument, between parentheses, and in a command to the socket.
 Result<void> check_haproxy_path(std::string_view what, std::string_view path) {
@@ -202,7 +202,7 @@ class HaproxyRenderer {
         timeout("http-request", head_timeout);
         timeout("http-keep-alive", between_requests);
         timeout("tunnel", long_pause);  // For silent WebSockets.
-        rule(fmt::format("retries {}", retries_max));
+        rule(fmt::format("retries {}", haproxy_retries_max));
         rule("option redispatch 1");
         rule("retry-on conn-failure empty-response");
         write_haproxy_errors(text_, options_.error_page);

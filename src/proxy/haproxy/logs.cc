@@ -36,7 +36,7 @@ constexpr std::array<Kept, 4> kept = {{{"host", "req.hdr(host)", 255},
                                        {"referer", "req.fhdr(referer)", 2000}}};
 
 /// `%Ta` has milliseconds, which the exponent makes seconds. GoAccess needs the point.
-constexpr std::string_view access_format =
+constexpr std::string_view haproxy_access_format =
     R"({"level":"info","ts":%Ts.%ms,"logger":"http.log.access","msg":"handled request",)"
     R"("request":{"remote_ip":"%[src]","client_ip":"%[src]","proto":"%HV","method":"%HM",)"
     R"("host":"%[var(txn.scrimp_log_host),json(utf8s)]",)"
@@ -59,7 +59,7 @@ void write_haproxy_access_log(Text& text, const RenderOptions& options) {
     // HAProxy's own notices are no JSON, and less severe than `err`. The lines go out as `info`.
     text.line(
         fmt::format("    log {} len {} local0 err info", options.access_log_path, line_bytes_max));
-    text.line(fmt::format("    log-format '{}'", access_format));
+    text.line(fmt::format("    log-format '{}'", haproxy_access_format));
     text.line("    http-request set-log-level err");
     for (const auto& [name, value, bytes_max] : kept) {
         text.line(fmt::format("    http-request set-var(txn.scrimp_log_{}) {},bytes(0,{})", name,

@@ -60,7 +60,7 @@ void write_list(Text& text, std::string_view head, const std::vector<std::string
     }
 }
 
-std::vector<std::string> texts_of(const std::vector<Network>& networks) {
+std::vector<std::string> network_texts(const std::vector<Network>& networks) {
     std::vector<std::string> texts;
     texts.reserve(networks.size());
     for (const Network& network : networks) texts.push_back(network.text());
@@ -69,8 +69,8 @@ std::vector<std::string> texts_of(const std::vector<Network>& networks) {
 
 /// `refusal` is a rule without its condition.
 void write_access(Text& text, const Options& options, std::string_view refusal) {
-    write_list(text, "acl scrimp_denied src", texts_of(options.deny));
-    write_list(text, "acl scrimp_allowed src", texts_of(options.allow));
+    write_list(text, "acl scrimp_denied src", network_texts(options.deny));
+    write_list(text, "acl scrimp_allowed src", network_texts(options.allow));
     if (!options.deny.empty()) rule(text, fmt::format("{} if scrimp_denied", refusal));
     if (options.allow.empty() || needs_either(options)) return;
     rule(text, fmt::format("{} unless scrimp_allowed", refusal));
@@ -232,7 +232,7 @@ std::string pattern_of_claims() {
 }
 
 /// Makes the client's address the source of the request.
-void write_client_search(Text& text) {
+void write_client_address_rules(Text& text) {
     // HAProxy does not split at commas behind a quote, so a client could hide what proxies append.
     rule(text, R"(http-request replace-header X-Forwarded-For '^.*"(.*)$' 'unknown\1')");
     rule(text, R"(http-request replace-value X-Forwarded-For '^\[(.*:.*)\]:[0-9]+$' '\1')");
@@ -247,11 +247,11 @@ void write_client_search(Text& text) {
     }
 }
 
-void write_trust(Text& text, const std::vector<Network>& trusted, bool tls) {
-    write_list(text, "acl scrimp_trusted src", texts_of(trusted));
+void write_trust_rules(Text& text, const std::vector<Network>& trusted, bool tls) {
+    write_list(text, "acl scrimp_trusted src", network_texts(trusted));
     rule(text, "http-request set-var(txn.scrimp_believed) bool(true) if scrimp_trusted");
     constexpr std::string_view believed = "{ var(txn.scrimp_believed) -m bool }";
-    write_client_search(text);
+    write_client_address_rules(text);
     rule(text, fmt::format("http-request set-var(txn.scrimp_scheme) str({}) if {} {{ "
                            "req.fhdr(X-Forwarded-Proto) -m reg -i ^{}($|[,[:space:]]) }}",
                            tls ? "http" : "https", believed, tls ? "http" : "https"));
@@ -346,7 +346,7 @@ void write_stripping(Text& text, const Options& options) {
 
 void write_haproxy_request_headers(Text& text, const std::vector<Network>& trusted, bool tls) {
     rule(text, "http-request deny deny_status 400 if !{ req.hdr(host) -m found }");
-    if (!trusted.empty()) write_trust(text, trusted, tls);
+    if (!trusted.empty()) write_trust_rules(text, trusted, tls);
     rule(text,
          fmt::format("http-request del-header {} -m reg", haproxy_quoted(pattern_of_claims())));
     rule(text, "http-request add-header X-Real-IP %[src]");

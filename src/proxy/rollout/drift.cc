@@ -27,7 +27,7 @@ struct Answer {
     std::string_view process;
 };
 
-Answer read_answer(std::string_view text) {
+Answer read_served_generation(std::string_view text) {
     text = trimmed(text);
     const std::size_t line = text.find('\n');
     if (line == std::string_view::npos) return {text, {}, {}};
@@ -41,7 +41,7 @@ Answer read_answer(std::string_view text) {
 
 bool Drift::serves(const Result<std::string>& answer, std::string_view generation) {
     if (!answer) return false;
-    const Answer said = read_answer(*answer);
+    const Answer said = read_served_generation(*answer);
     if (said.generation != generation) return false;
     const bool as_loaded = said.loaded.empty() || said.loaded == generation;
     if (!as_loaded && !process_.empty() && process_ != said.process) return false;
@@ -96,7 +96,7 @@ bool Drift::handle_difference(Instant now) {
 }
 
 std::string shown_generation(const std::string& answer) {
-    return one_line(read_answer(answer).generation, generation_shown_bytes_max);
+    return one_line(read_served_generation(answer).generation, generation_shown_bytes_max);
 }
 
 }  // namespace scrimp::proxy

@@ -59,13 +59,13 @@ CheckOutcome hindered_check(const std::string& words) {
     return {.well = false, .reason = words, .hindered = true};
 }
 
-bool is_shortage(const error_code& error) {
+bool is_local_shortage(const error_code& error) {
     return error.category() == boost::asio::error::get_system_category() &&
            runtime::is_shortage(error.value());
 }
 
-CheckOutcome outcome_of(const error_code& error) {
-    if (is_shortage(error)) return hindered_check(error.message());
+CheckOutcome failed_outcome(const error_code& error) {
+    if (is_local_shortage(error)) return hindered_check(error.message());
     if (error == boost::asio::error::connection_refused) return failed_check(reason::refused);
     return failed_check(reason::unreachable, error.message());
 }
@@ -93,7 +93,7 @@ CheckOutcome outcome_of_tls(const service::Check& check,
 
 /// The command's output is left out of the reason, which all members can read: it may contain
 /// secrets.
-CheckOutcome outcome_of(const Result<CommandEnd, StartFault>& end) {
+CheckOutcome failed_outcome(const Result<CommandEnd, StartFault>& end) {
     if (!end && end.error().is_shortage) return hindered_check(end.error().message);
     if (!end) return failed_check(reason::command_failed, end.error().message);
     if (end->succeeded()) return {.well = true};
@@ -225,7 +225,7 @@ CheckRun::~CheckRun() {
 void CheckRun::Asking::run_command() {
     // Capturing `this` is safe: the callback runs from the loop, and never after abandon().
     command.emplace(loop, CommandSpec{.argv = check.command, .timeout = check.timeout},
-                    [this](const auto& end) { finish(outcome_of(end)); });
+                    [this](const auto& end) { finish(failed_outcome(end)); });
 }
 
 /// After a failure a connection by TCP tells whether anything listens. It does not come first,
@@ -299,7 +299,7 @@ void CheckRun::Asking::post_connection(const error_code& error, const Endpoint& 
 
 void CheckRun::Asking::handle_connection(const error_code& error, const Endpoint& to) {
     if (error == boost::asio::error::connection_refused) return handle_refused(to);
-    if (error) return finish(outcome_of(error));
+    if (error) return finish(failed_outcome(error));
     if (check.tls) return finish(CheckOutcome{.reason = tls_fault});
     send();
 }
@@ -366,7 +366,7 @@ void CheckRun::Asking::read_more() {
         boost::asio::buffer(chunk),
         [self = shared_from_this()](const error_code& error, std::size_t bytes) {
             if (!self->done) return;
-            if (is_shortage(error)) return self->finish(outcome_of(error));
+            if (is_local_shortage(error)) return self->finish(failed_outcome(error));
             // See await_close() for the port proxy.
             if (error && self->check.of_container && self->received.empty())
                 return self->finish(failed_check(reason::refused));

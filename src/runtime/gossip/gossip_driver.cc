@@ -235,7 +235,7 @@ namespace {
 constexpr std::size_t control_bytes =
     CMSG_SPACE(sizeof(sock_extended_err) + sizeof(sockaddr_in6)) * 2;
 
-std::optional<Endpoint> endpoint_of(const sockaddr_storage& address) {
+std::optional<Endpoint> endpoint_of_sockaddr(const sockaddr_storage& address) {
     if (address.ss_family == AF_INET) {
         sockaddr_in v4{};
         std::memcpy(&v4, &address, sizeof v4);
@@ -686,7 +686,7 @@ std::optional<Refused> take_refusal(int socket) {
     Refused refused;
     for (cmsghdr* part = CMSG_FIRSTHDR(&message); part != nullptr;
          part = CMSG_NXTHDR(&message, part)) {
-        if (is_refusal(*part)) refused.by = endpoint_of(sent_to);
+        if (is_refusal(*part)) refused.by = endpoint_of_sockaddr(sent_to);
     }
     return refused;
 }

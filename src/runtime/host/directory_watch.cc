@@ -32,7 +32,7 @@ constexpr std::uint32_t names_change =
 /// Additionally for the directory whose contents matter: a file was written, or its mode changed.
 constexpr std::uint32_t contents_change = names_change | IN_CLOSE_WRITE | IN_ATTRIB;
 
-tl::unexpected<Error> failed(const std::string& path, int cause) {
+tl::unexpected<Error> watch_error(const std::string& path, int cause) {
     // inotify reports ENOSPC ("no space left on device") when the limit of watches is reached.
     const std::string reason = cause == ENOSPC
                                    ? "no inotify watch is left, see fs.inotify.* of sysctl"
@@ -57,7 +57,7 @@ class DirectoryWatch::Walk {
     Walk(const std::string& path, const std::vector<std::string>& others, std::uint32_t contents)
         : queue_(inotify_init1(IN_NONBLOCK | IN_CLOEXEC)), contents_(contents) {
         if (queue_ < 0) {
-            outcome_ = failed(path, errno);
+            outcome_ = watch_error(path, errno);
             return;
         }
         outcome_ = go_to(path);
@@ -140,7 +140,7 @@ Result<void> DirectoryWatch::Walk::add(const std::string& directory, const std::
     const std::uint32_t what = name.empty() ? contents_ : names_change;
     const int descriptor =
         inotify_add_watch(queue_, directory.c_str(), what | IN_MASK_ADD | IN_ONLYDIR);
-    if (descriptor < 0) return failed(directory, errno);
+    if (descriptor < 0) return watch_error(directory, errno);
     Interest& interest = interests_[descriptor];
     if (name.empty()) {
         interest.everything = true;

@@ -39,7 +39,7 @@ bool may_write_again(int descriptor) {
 }
 
 /// There is nowhere to report an error, so the rest of the text is lost.
-void write_all(int descriptor, std::string_view text) {
+void write_to_descriptor(int descriptor, std::string_view text) {
     while (!text.empty()) {
         const ssize_t put = ::write(descriptor, text.data(), text.size());
         if (put < 0 && !may_write_again(descriptor)) return;
@@ -100,8 +100,8 @@ void LineWriter::run(const std::shared_ptr<Shared>& shared) {
         const std::uint64_t left_out = std::exchange(shared->left_out, 0);
         shared->writing = true;
         turn.unlock();
-        write_all(shared->descriptor, lines);
-        if (left_out > 0) write_all(shared->descriptor, shared->note(left_out));
+        write_to_descriptor(shared->descriptor, lines);
+        if (left_out > 0) write_to_descriptor(shared->descriptor, shared->note(left_out));
         lines.clear();
         if (lines.capacity() > kept_bytes_max) lines.shrink_to_fit();
         turn.lock();
@@ -113,7 +113,7 @@ void LineWriter::run(const std::shared_ptr<Shared>& shared) {
 namespace {
 
 /// Long enough for a reader that is slow, and short for a process that ends.
-constexpr Duration flush_longest = std::chrono::seconds{1};
+constexpr Duration log_flush_timeout = std::chrono::seconds{1};
 
 std::unique_ptr<spdlog::formatter> make_formatter() {
     return std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %l %v",
@@ -217,7 +217,7 @@ void write_log_in_background() {
 }
 
 void flush_log() {
-    if (background()) background()->flush_for(flush_longest);
+    if (background()) background()->flush_for(log_flush_timeout);
 }
 
 void set_log_listener(LogListener given) {

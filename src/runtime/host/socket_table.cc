@@ -29,7 +29,7 @@ namespace {
 /// The kernel puts at most 32 kB into one message of a dump.
 constexpr std::size_t answer_bytes_max = 32 * 1024;
 /// The kernel answers at once or not at all.
-constexpr timeval answer_longest{.tv_sec = 1, .tv_usec = 0};
+constexpr timeval netlink_timeout{.tv_sec = 1, .tv_usec = 0};
 /// The states in which a request may be waiting: all but listening and closed ones.
 constexpr std::uint32_t waiting_states =
     1U << TCP_ESTABLISHED | 1U << TCP_SYN_SENT | 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 |
@@ -43,7 +43,7 @@ struct Request {
 class Socket {
   public:
     Socket() : descriptor_(socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG)) {
-        setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &answer_longest, sizeof answer_longest);
+        setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &netlink_timeout, sizeof netlink_timeout);
     }
     ~Socket() {
         if (descriptor_ >= 0) close(descriptor_);

@@ -26,7 +26,7 @@ namespace {
 /// Longer than any real WatchdogSec, and far below what overflows a Duration.
 constexpr std::int64_t longest_usec = std::chrono::microseconds{std::chrono::hours{24}}.count();
 
-std::optional<std::int64_t> number_in(const char* variable) {
+std::optional<std::int64_t> number_in_variable(const char* variable) {
     const char* const value = std::getenv(variable);
     if (value == nullptr) return std::nullopt;
     return ascii::parse_integer<std::int64_t>(value);
@@ -34,9 +34,10 @@ std::optional<std::int64_t> number_in(const char* variable) {
 
 /// Half of WatchdogSec; zero if there is no watchdog, or if it watches another process.
 Duration period_asked() {
-    const std::optional<std::int64_t> patience = number_in("WATCHDOG_USEC");
+    const std::optional<std::int64_t> patience = number_in_variable("WATCHDOG_USEC");
     if (!patience || *patience < 2 || *patience > longest_usec) return Duration::zero();
-    if (number_in("WATCHDOG_PID").value_or(::getpid()) != ::getpid()) return Duration::zero();
+    if (number_in_variable("WATCHDOG_PID").value_or(::getpid()) != ::getpid())
+        return Duration::zero();
     return std::chrono::microseconds{*patience / 2};
 }
 

@@ -69,7 +69,7 @@ Result<void> take_target(std::string_view target, admin::Request& request) {
     return {};
 }
 
-admin::Response refusal_of(const error_code& error) {
+admin::Response parse_error_response(const error_code& error) {
     if (error == http::error::header_limit) {
         return admin::problem(
             431, "the header has more than " + std::to_string(http_head_bytes_max) + " bytes");
@@ -134,7 +134,7 @@ HttpRequestReader::Progress HttpRequestReader::take(std::string_view bytes) {
             boost::asio::const_buffer(state.pending.data(), state.pending.size()), error);
         state.pending.erase(0, taken);
         if (error == http::error::need_more) return Progress::More;
-        if (error) return state.refuse(refusal_of(error));
+        if (error) return state.refuse(parse_error_response(error));
         // Beast 1.81 aborts on some chunked bodies that arrive in pieces. No client of ours sends
         // chunks.
         if (state.parser.is_header_done() && state.parser.chunked()) {

@@ -378,7 +378,7 @@ void tidy(Announcement& announcement) {
     shorten(announcement.rejections);
 }
 
-void read_permit(const Json& object, Announcement& announcement) {
+void read_announced_permit(const Json& object, Announcement& announcement) {
     const Json* permit = find_member(object, "permit");
     if (permit == nullptr) return;
     Result<std::string> text = read_text(*permit);
@@ -545,7 +545,7 @@ Result<Announcement> parse_announcement(std::string_view text) {
     } else {
         announcement.rejections.push_back({"", rest.error().message});
     }
-    read_permit(*json, announcement);
+    read_announced_permit(*json, announcement);
     announcement.changes = plain_text_at(*json, "changes").substr(0, shown_name_chars_max);
     tidy(announcement);
     return announcement;

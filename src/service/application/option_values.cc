@@ -6,6 +6,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/lines.h"
 #include "base/strings.h"

@@ -1,6 +1,7 @@
 #include "service/queries/backend_report.h"
 
 #include "problems/catalogue.h"
+#include "service/application/application.h"
 
 namespace scrimp::service {
 

@@ -81,7 +81,7 @@ std::optional<ExchangeMessage> read_query(const Json& header) {
     return call;
 }
 
-std::optional<ExchangeMessage> read_answer(const Json& header, std::string_view text) {
+std::optional<ExchangeMessage> read_exchange_answer(const Json& header, std::string_view text) {
     const auto digest = read_digest(find_member(header, "digest"));
     const auto source = read_name(find_member(header, "source"));
     if (!digest || !source || text.empty() || text.size() > list_bytes_max) return std::nullopt;
@@ -104,7 +104,7 @@ std::optional<ExchangeMessage> decode_exchange(ByteView payload) {
     const Json& kind = value_at(*header, "message");
     if (kind == "query" && newline == std::string_view::npos) return read_query(*header);
     if (kind != "answer" || newline == std::string_view::npos) return std::nullopt;
-    return read_answer(*header, whole.substr(newline + 1));
+    return read_exchange_answer(*header, whole.substr(newline + 1));
 }
 
 namespace {

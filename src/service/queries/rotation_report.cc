@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "service/routing/policy.h"
+
 namespace scrimp::service {
 namespace {
 

@@ -162,7 +162,7 @@ bool& passage(OpenWays& open, Way way) {
     return way == Way::Packet ? open.packet : open.stream;
 }
 
-struct Subject {
+struct SurveySubject {
     Surveyed found{};
     std::array<Instant, waits.size()> asked_at{};
     std::size_t asked = 0;  ///< Number of questions sent each way.
@@ -180,14 +180,14 @@ struct Survey::State {
 
     void begin(const std::vector<std::string>& members);
     void ask_what_is_due();
-    void measure(Subject& subject, ClockReading clock, const SurveyAnswer& answer);
+    void measure(SurveySubject& subject, ClockReading clock, const SurveyAnswer& answer);
     void end_if_done();
 
     std::string self;
     Instant latest;
     Random random;
     std::uint64_t number = 0;  ///< Of the first questions; repeated ones count up from it.
-    std::map<std::string, Subject> subjects;
+    std::map<std::string, SurveySubject> subjects;
     /// When to ask each member, to repeat the question, or to give up.
     swim::Deadlines<std::string> steps;
     bool running = false;
@@ -210,7 +210,7 @@ void Survey::State::begin(const std::vector<std::string>& members) {
 
 void Survey::State::ask_what_is_due() {
     while (const auto name = steps.take_due(latest)) {
-        Subject& subject = subjects.at(*name);
+        SurveySubject& subject = subjects.at(*name);
         if (subject.asked == waits.size()) continue;  // Given up.
         for (const Way by : both_ways) {
             actions.add(AskMember{*name, by,
@@ -223,7 +223,8 @@ void Survey::State::ask_what_is_due() {
 }
 
 /// Uses the answer with the fewest crossings, and the fastest of those.
-void Survey::State::measure(Subject& subject, ClockReading clock, const SurveyAnswer& answer) {
+void Survey::State::measure(SurveySubject& subject, ClockReading clock,
+                            const SurveyAnswer& answer) {
     const Duration took = latest - subject.asked_at[answer.number - number];
     const int there = crossings_of(answer.asked_by);
     const int crossings = there + crossings_of(answer.by);
@@ -269,7 +270,7 @@ void Survey::handle_answer(Instant now, ClockReading clock, const SurveyAnswer& 
     advance(state.latest, now);
     const auto found = state.subjects.find(answer.member);
     if (found == state.subjects.end()) return;
-    Subject& subject = found->second;
+    SurveySubject& subject = found->second;
     // An answer to an earlier survey: a smaller number wraps round to a large one.
     if (answer.number - state.number >= subject.asked) return;
     subject.found.answered = true;

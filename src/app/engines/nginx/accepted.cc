@@ -29,7 +29,7 @@ constexpr std::size_t remembered_bytes_max = std::size_t{64} * 1024;
 constexpr std::array<std::string_view, 4> written = {"access_log", "error_log", "lock_file", "pid"};
 
 /// Nothing for a file that is not there. A change of the contents changes at least the last time.
-std::string state_of(const std::string& path) {
+std::string file_state(const std::string& path) {
     struct stat found{};
     if (stat(path.c_str(), &found) != 0 || !S_ISREG(found.st_mode)) return {};
     return fmt::format("{} {} {} {} {}.{}\n", path, found.st_dev, found.st_ino, found.st_size,
@@ -46,14 +46,14 @@ struct NamedFiles {
     /// restores them and updates their times.
     [[nodiscard]] std::string state(const std::string& parameter) const {
         if (!extra_prefix.empty() && parameter.starts_with(extra_prefix)) return {};
-        return state_of(parameter.starts_with('/') ? parameter : directory + "/" + parameter);
+        return file_state(parameter.starts_with('/') ? parameter : directory + "/" + parameter);
     }
 };
 
 /// What a file of nginx adds to the fingerprint: the states of the files that its directives name,
 /// and those of `domains` that it has too.
-void add_facts(const NamedFiles& files, std::string_view text,
-               std::span<const std::string_view> domains, std::string& states) {
+void add_file_facts(const NamedFiles& files, std::string_view text,
+                    std::span<const std::string_view> domains, std::string& states) {
     std::unordered_set<std::string> seen;  // Servers repeat most of their parameters.
     for (const NginxDirective& directive : find_nginx_directives(text)) {
         if (directive.name == "server_name") {
@@ -77,15 +77,15 @@ NginxAccepted::NginxAccepted(const NginxCheck& check) : path_(proxy::accepted_pa
     const auto stream = proxy::nginx_stream_in(check.candidate);
     if (stream) includes.add_target(stream->path);
     std::string known = fmt::format("{}\n{}\n{}\n{}", SCRIMP_VERSION, check.prefix, check.main,
-                                    state_of(runtime::find_program(check.program)));
+                                    file_state(runtime::find_program(check.program)));
     const proxy::NginxFrame frame = proxy::nginx_frame(check.candidate);
     // The lines that the frame leaves out name no file that a check reads.
-    add_facts({directory, proxy::extra_file_prefix(full_path(check.target).string())}, frame.text,
-              {}, known);
+    add_file_facts({directory, proxy::extra_file_prefix(full_path(check.target).string())},
+                   frame.text, {}, known);
     const auto read =
         visit_nginx_files(check.main, includes, [&](const fs::path& file, const std::string& text) {
-            known += state_of(file);
-            add_facts({directory, ""}, text, frame.domains, known);
+            known += file_state(file);
+            add_file_facts({directory, ""}, text, frame.domains, known);
         });
     if (!read) return;
     fingerprint_ = proxy::fingerprint(known + frame.text);

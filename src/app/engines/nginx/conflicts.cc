@@ -52,7 +52,7 @@ Kinds kinds_in(const std::string& text) {
     return kinds;
 }
 
-std::string described(const NginxSetting& rule) {
+std::string describe_setting(const NginxSetting& rule) {
     const auto begin = rule.text.begin() + static_cast<std::ptrdiff_t>(rule.directive.begin);
     std::string line = rule.file.string() + ":" +
                        std::to_string(1 + std::count(rule.text.begin(), begin, '\n')) + ": ";
@@ -76,7 +76,7 @@ std::vector<std::string> find_lifted_rules(const std::string& main, const std::s
     visit_nginx_blocks(main, includes, operators_rules, [&](const NginxSetting& rule) {
         if ((rule.block == "http" && http.lift(rule.directive)) ||
             (rule.block == "stream" && stream.lift(rule.directive))) {
-            found.push_back(described(rule));
+            found.push_back(describe_setting(rule));
         }
     });
     return found;
