@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(scrimplb VERSION 0.4.0 LANGUAGES CXX)
+project(scrimplb VERSION 0.5.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -7,19 +7,22 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 option(SCRIMP_CLUSTER_ONLY "Build scrimplb::cluster and nothing else" OFF)
-# In another project this is two libraries, and the rest where it is asked for.
+# As part of another project, only the two libraries are built by default.
 set(own ON)
 if(SCRIMP_CLUSTER_ONLY OR NOT PROJECT_IS_TOP_LEVEL)
     set(own OFF)
 endif()
 set(installed ${PROJECT_IS_TOP_LEVEL})
-if(SCRIMP_SANITIZE OR SCRIMP_BENCH OR SCRIMP_FUZZ)
+if(SCRIMP_QUICK OR SCRIMP_SANITIZE OR SCRIMP_BENCH OR SCRIMP_FUZZ)
     set(installed OFF)
 endif()
 option(SCRIMP_TESTS "Build the tests" OFF)
 option(SCRIMP_PROGRAMS "Build the programs" ${own})
 option(SCRIMP_INSTALL "Build the libraries and install what is built" ${installed})
 option(SCRIMP_WARNINGS "Turn on the warnings of the compiler, as errors" OFF)
+option(SCRIMP_QUICK "Compile as quickly as possible, without optimization (clang)" OFF)
+option(SCRIMP_SANITIZE "Compile with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
+option(SCRIMP_LOW_MEMORY "Make g++ use less memory and more time" OFF)
 option(SCRIMP_BENCH "Build the simulator and the benchmarks" OFF)
 option(SCRIMP_FUZZ "Build the fuzz targets with libFuzzer (clang)" OFF)
 
@@ -32,8 +35,12 @@ if(PROJECT_IS_TOP_LEVEL)
         set(CMAKE_CXX_FLAGS -O2)
     endif()
 elseif(NOT SCRIMP_PROGRAMS AND NOT SCRIMP_INSTALL)
-    # Others compile what they link.
+    # A parent project compiles only the targets that it links.
     set_property(DIRECTORY PROPERTY EXCLUDE_FROM_ALL ON)
+endif()
+
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    set(SCRIMP_QUICK OFF)
 endif()
 
 include(cmake/requirements.cmake)
@@ -44,8 +51,8 @@ include(cmake/batches.cmake)
 include(cmake/modules.cmake)
 include(cmake/embed.cmake)
 
-# The layers, from the bottom up: a module links what it includes, and nothing above it.
-# tests/house/house_test.py holds every #include against these lines.
+# The modules, from the bottom up. A module may include only the modules that it links, directly or
+# indirectly. tests/house/house_test.py checks every #include against these lines.
 scrimp_module(base WITH tl::expected ${NETTLE_LIBRARY})
 scrimp_module(wire LINKS base WITH ${NETTLE_LIBRARY} ${ZLIB_ARCHIVE})
 scrimp_module(swim LINKS wire)
@@ -82,16 +89,16 @@ if(SCRIMP_WHOLE)
     scrimp_module(admin/reach LINKS admin/doctor)
     scrimp_module(admin/history LINKS admin/views)
     scrimp_module(plan/sites LINKS admin/views plan/hints plan/input)
-    scrimp_module(plan/containers LINKS plan/sites)
+    scrimp_module(plan/containers LIBRARY containers LINKS plan/sites)
     scrimp_module(plan/setup LINKS admin/doctor)
-    scrimp_embed(admin_http openapi_json src/admin/http/openapi.json)
-    scrimp_page(scrimp_admin_dashboard dashboard dom words looks api live choices commands problems glance
+    scrimp_embed(admin openapi_json src/admin/http/openapi.json)
+    scrimp_page(scrimp_admin dashboard dom words looks api live choices commands problems glance
                 requests history charts sites topology drawing dialogue actions tunnel members
                 configuration timeline events main)
 endif()
-# From here on modules do I/O: sockets, files, processes, the clock, the log.
-scrimp_module(runtime/loop LINKS wire WITH Boost::headers Threads::Threads)
-scrimp_module(runtime/gossip LINKS runtime/loop swim)
+# The modules below do I/O: they use sockets, files, processes, the clock and the log.
+scrimp_module(runtime/loop LIBRARY cluster LINKS wire WITH Boost::headers Threads::Threads)
+scrimp_module(runtime/gossip LIBRARY cluster LINKS runtime/loop swim)
 scrimp_module(cluster LINKS runtime/gossip)
 if(SCRIMP_WHOLE)
     scrimp_module(runtime/host LINKS problems runtime/loop WITH spdlog::spdlog_header_only)
@@ -122,27 +129,30 @@ if(SCRIMP_WHOLE)
     scrimp_module(app/doctor LINKS app/certificates app/cluster app/commands app/engines)
     scrimp_module(app/setup LINKS app/doctor plan/setup plan/sites)
     scrimp_module(app/monitor LINKS admin/history app/api)
-    scrimp_module(app/daemon LINKS app/monitor)
+    # This module includes the headers of all drivers, so it fills a batch by itself.
+    scrimp_module(app/daemon LIBRARY app_daemon LINKS app/monitor)
 endif()
 if(SCRIMP_PROGRAMS)
-    # CLI11 comes with the programs. A program that links the library has a command line of its own.
-    scrimp_module(app/activator LINKS app/balancer WITH CLI11::CLI11)
-    scrimp_module(app/tunnel_helper LINKS app/config)
-    scrimp_module(app/cli LINKS app/daemon app/setup WITH CLI11::CLI11)
+    # Only our programs use CLI11. A program that links the library has its own command line.
+    scrimp_module(app/activator LIBRARY app_activator LINKS app/balancer WITH CLI11::CLI11)
+    scrimp_module(app/tunnel_helper LIBRARY app_tunnel_helper LINKS app/config)
+    scrimp_module(app/cli LIBRARY app_cli LINKS app/daemon app/setup WITH CLI11::CLI11)
     # Only scrimplb-containers reads YAML and TOML, so the library does not depend on libyaml.
-    scrimp_module(text/formats LINKS text WITH ${YAML_LIBRARY})
-    scrimp_module(app/containers LINKS app/commands service/acme plan/containers text/formats)
-    # scrimplb-fetch is a program of its own, so that the daemon never loads libcurl.
+    scrimp_module(text/formats LIBRARY text_formats LINKS text WITH ${YAML_LIBRARY})
+    scrimp_module(app/containers LIBRARY containers
+                  LINKS app/commands service/acme plan/containers text/formats)
+    # scrimplb-fetch is a separate program, so that the daemon never loads libcurl.
     include(cmake/unversioned_curl.cmake)
     scrimp_module(helpers LINKS runtime/host seed service/health
                   WITH ${curl_library} EXPAT::EXPAT ${NETTLE_LIBRARY} Threads::Threads resolv)
-    scrimp_module(helpers/records LINKS helpers service/entrance)
-    scrimp_module(helpers/acme LINKS helpers/records runtime/keys service/acme WITH ${PSL_LIBRARY})
+    scrimp_module(helpers/records LIBRARY helpers_acme LINKS helpers service/entrance)
+    scrimp_module(helpers/acme LIBRARY helpers_acme LINKS helpers/records runtime/keys service/acme
+                  WITH ${PSL_LIBRARY})
     scrimp_program(scrimplb src/programs/scrimplb.cc scrimp_app_cli)
-    # The steps that need root, for a daemon that is not.
+    # These helpers perform the steps that need root, because the daemon is unprivileged.
     scrimp_program(scrimplb-activate src/programs/scrimplb_activate.cc scrimp_app_activator)
     scrimp_program(scrimplb-tunnel src/programs/scrimplb_tunnel.cc scrimp_app_tunnel_helper)
-    # The socket of a container engine is as good as root, so the daemon never opens it.
+    # A container engine's socket grants root access, so the daemon never opens it.
     scrimp_program(scrimplb-containers src/programs/scrimplb_containers.cc scrimp_app_containers)
     # These four programs share most of their code, so the full image has one file with four names.
     scrimp_program(scrimplb-combined src/programs/scrimplb.cc scrimp_app_cli scrimp_app_activator
@@ -151,11 +161,11 @@ if(SCRIMP_PROGRAMS)
     scrimp_program(scrimplb-fetch src/programs/scrimplb_fetch.cc scrimp_helpers_acme)
     configure_file(src/programs/scrimplb-lexicon scrimplb-lexicon COPYONLY)
 endif()
+scrimp_compile_modules()
 include(cmake/library.cmake)
 
 if(SCRIMP_TESTS)
     enable_testing()
-    include(GoogleTest)
     find_package(GTest REQUIRED)
     include(cmake/unit_tests.cmake)
     scrimp_layer_tests(base text problems wire seed swim service proxy admin plan cluster runtime
@@ -172,7 +182,6 @@ endif()
 if(SCRIMP_TESTS)
     add_subdirectory(packaging/reference ${optional})
     add_subdirectory(tests ${optional})
-    scrimp_extended_tests(packaging/reference tests)
 endif()
 if(SCRIMP_BENCH)
     add_subdirectory(bench)

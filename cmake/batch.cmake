@@ -1,9 +1,13 @@
-# cmake -P batch.cmake OUT SOURCE...: writes the sources into one (cmake/batches.cmake says why).
+# cmake -P batch.cmake OUT SOURCE…: joins test sources into the file OUT.
+#
+# Tests often have helpers of the same name. If a source's tests are inside its unnamed namespace, that
+# namespace is named after the source, so that the helpers do not collide. Compiler errors and stack
+# traces still show the original file and line.
 set(joined "")
 math(EXPR last "${CMAKE_ARGC} - 1")
 foreach(i RANGE 4 ${last})
     set(source "${CMAKE_ARGV${i}}")
-    # Two modules may have tests of one name: nginx/tls_test.cc and haproxy/tls_test.cc.
+    # The folder is part of the name, because nginx/tls_test.cc and haproxy/tls_test.cc both exist.
     get_filename_component(name "${source}" NAME_WE)
     get_filename_component(folder "${source}" DIRECTORY)
     get_filename_component(folder "${folder}" NAME)

@@ -1,36 +1,84 @@
-# Test sources, sixteen compiled as one. A layer's tests have helpers of the same name (`refusal`,
-# `fetch`), each in its file's unnamed namespace; so, unlike scrimp_unity, this writes them into a
-# file of their own and gives each unnamed namespace the name of its source, where the tests lie inside
-# it. Whoever reads an error or a stack trace is told the source and the line all the same.
+# Compiles several sources as one file, which is called a batch.
 #
-# Most of what a test costs to compile are templates of the standard library, GoogleTest and
-# JSON, instantiated and instrumented again for each source: eight of swim's took 49 s of a processor
-# one by one and 19 s together.
+# Most of the compiler's time goes into headers and templates, and a batch processes those only once.
+# The sources of a batch share their unnamed namespace, so private names must be unique within a layer
+# (tests/house/batches_test.py). Tests are exempt, because batch.cmake names their namespaces.
 
-option(SCRIMP_BATCHES "Compile several tests of a layer as one" ON)
+option(SCRIMP_UNITY "Compile several sources as one" ON)
 
-# scrimp_test_batches(OUT NAME SOURCES...): what to compile instead of SOURCES.
-function(scrimp_test_batches out name)
+# scrimp_batch_bytes(OUT SOURCE): the size limit for the batch that begins with SOURCE. The compiler's
+# memory grows with the batch. These limits keep clang below 700 MB, and let g++ build a release in 800 MB.
+function(scrimp_batch_bytes out source)
+    set(bytes 140000)
+    # Tests expand macros, and the layers with Boost.Asio instantiate many templates.
+    if(source MATCHES "_test\\.cc$")
+        set(bytes 110000)
+    endif()
+    list(JOIN asio_layers "|" layers)
+    if(source MATCHES "^src/(${layers})/")
+        math(EXPR bytes "${bytes} * 2 / 3")
+    endif()
+    set(${out} ${bytes} PARENT_SCOPE)
+endfunction()
+
+# scrimp_size(OUT FILE…): the total size of the files in bytes.
+function(scrimp_size out)
+    set(total 0)
+    foreach(file IN LISTS ARGN)
+        file(SIZE ${file} bytes)
+        math(EXPR total "${total} + ${bytes}")
+    endforeach()
+    set(${out} ${total} PARENT_SCOPE)
+endfunction()
+
+# scrimp_take_batch(OUT LIST LIMIT): moves the sources of the next batch from the variable LIST to OUT.
+# The batches are as few as LIMIT allows, and of about equal size.
+function(scrimp_take_batch out list limit)
+    set(remaining ${${list}})
+    scrimp_size(total ${remaining})
+    math(EXPR goal "${total} / (${total} / ${limit} + 1)")
+    set(batch "")
+    set(taken 0)
+    foreach(source IN LISTS remaining)
+        file(SIZE ${source} bytes)
+        math(EXPR middle "${taken} + ${bytes} / 2")
+        if(batch AND middle GREATER goal)
+            break()
+        endif()
+        list(APPEND batch ${source})
+        math(EXPR taken "${taken} + ${bytes}")
+    endforeach()
+    list(REMOVE_ITEM remaining ${batch})
+    set(${out} ${batch} PARENT_SCOPE)
+    set(${list} ${remaining} PARENT_SCOPE)
+endfunction()
+
+# scrimp_add_sources(TARGET SOURCE…): adds the sources to the target, in batches. A batch is named after
+# its first source.
+function(scrimp_add_sources target)
     set(sources ${ARGN})
-    if(NOT SCRIMP_BATCHES)
-        set(${out} ${sources} PARENT_SCOPE)
+    if(NOT SCRIMP_UNITY)
+        target_sources(${target} PRIVATE ${sources})
         return()
     endif()
-    set(batches "")
     while(sources)
-        list(LENGTH batches number)
-        list(SUBLIST sources 0 16 some)
-        list(REMOVE_ITEM sources ${some})
-        set(batch ${PROJECT_BINARY_DIR}/batches/${name}_${number}.cc)
-        add_custom_command(OUTPUT ${batch}
-            COMMAND ${CMAKE_COMMAND} -P ${PROJECT_SOURCE_DIR}/cmake/batch.cmake ${batch} ${some}
-            DEPENDS ${some} ${PROJECT_SOURCE_DIR}/cmake/batch.cmake
-            COMMENT "Joining tests to ${name}_${number}.cc" VERBATIM)
-        list(APPEND batches ${batch})
+        list(GET sources 0 first)
+        cmake_path(RELATIVE_PATH first BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+        string(REPLACE "/" "_" name ${first})
+        set(file ${PROJECT_BINARY_DIR}/batches/${name})
+        scrimp_batch_bytes(limit ${first})
+        scrimp_take_batch(batch sources ${limit})
+        if(name MATCHES "_test\\.cc$")
+            add_custom_command(OUTPUT ${file}
+                COMMAND ${CMAKE_COMMAND} -P ${PROJECT_SOURCE_DIR}/cmake/batch.cmake ${file} ${batch}
+                DEPENDS ${batch} ${PROJECT_SOURCE_DIR}/cmake/batch.cmake
+                COMMENT "Joining tests into ${name}" VERBATIM)
+        else()
+            list(JOIN batch "\"\n#include \"" includes)
+            file(CONFIGURE OUTPUT ${file} CONTENT "#include \"@includes@\"\n" @ONLY)
+        endif()
+        target_sources(${target} PRIVATE ${file})
     endwhile()
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        # As in scrimp_unity: types in the unnamed namespaces that are left are in no main file.
-        set_source_files_properties(${batches} PROPERTIES COMPILE_OPTIONS -Wno-subobject-linkage)
-    endif()
-    set(${out} ${batches} PARENT_SCOPE)
+    # g++ warns about types of an unnamed namespace that are used outside the main file.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 endfunction()

@@ -1,7 +1,6 @@
-# scrimp_embed(MODULE NAME FILE): makes the text of FILE a part of the program, as the constant NAME,
-# a std::string_view, of the layer's namespace. A header of the module declares it, extern.
-function(scrimp_embed module name file)
-    scrimp_layer(layer ${module})
+# scrimp_embed(LAYER NAME FILE): compiles the text of FILE into the layer's library, as the
+# std::string_view NAME in the layer's namespace. A header must declare it as extern.
+function(scrimp_embed layer name file)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${file})
     file(READ ${PROJECT_SOURCE_DIR}/${file} text)
     set(source ${PROJECT_BINARY_DIR}/embedded/${name}.cc)
@@ -13,7 +12,7 @@ extern const std::string_view @name@;
 const std::string_view @name@ = R"embedded(@text@)embedded";
 }
 ]])
-    target_sources(scrimp_${module} PRIVATE ${source})
+    target_sources(scrimp_${layer} PRIVATE ${source})
 endfunction()
 
 # scrimp_page(TARGET NAME SCRIPTS...): src/admin/NAME/page.html with style.css and the scripts, in this

@@ -1,6 +1,6 @@
-# The libraries as others take them: scrimplb::scrimplb holds every module, scrimplb::cluster those
-# that a cluster member needs. Names and headers are the same after find_package(scrimplb), FetchContent and
-# add_subdirectory. examples/library/README.md is the tour.
+# The libraries for other projects. scrimplb::scrimplb contains every module, and scrimplb::cluster those
+# that a cluster member needs. Their names and headers are the same with find_package, FetchContent and
+# add_subdirectory. See examples/library/README.md.
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 include(${CMAKE_CURRENT_LIST_DIR}/headers.cmake)
@@ -24,7 +24,7 @@ function(scrimp_library target name)
     foreach(objects IN LISTS ARGN)
         target_sources(${target} PRIVATE $<TARGET_OBJECTS:${objects}>)
     endforeach()
-    # Warnings about the headers are not for others to see.
+    # SYSTEM hides warnings about our headers from other projects.
     set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} LINKER_LANGUAGE CXX SYSTEM ON)
     if(NOT SCRIMP_INSTALL)
         set_target_properties(${target} PROPERTIES EXCLUDE_FROM_ALL ON)
@@ -36,46 +36,38 @@ function(scrimp_library target name)
         "$<BUILD_INTERFACE:${NETTLE_LIBRARY};${ZLIB_ARCHIVE}>")
 endfunction()
 
-set(cluster_modules base wire swim)
-set(cluster_io_modules runtime_loop runtime_gossip cluster)
-list(TRANSFORM cluster_modules PREPEND scrimp_)
-list(TRANSFORM cluster_io_modules PREPEND scrimp_)
+set(cluster_io scrimp_cluster)
 if(own)
-    # Once more, with Boost.Asio as its headers have it by default, like the programs that link it: a
-    # program in which some sources compile Asio otherwise has two of its error categories.
-    set(sources "")
-    foreach(module IN LISTS cluster_io_modules)
-        get_target_property(some ${module} SOURCES)
-        list(APPEND sources ${some})
-    endforeach()
-    add_library(scrimplb_cluster_objects OBJECT EXCLUDE_FROM_ALL ${sources})
+    # These sources are compiled again with header-only Boost.Asio, as the programs that link the library
+    # use it. A program that mixes both forms would have two copies of Asio's error categories.
+    get_target_property(sources scrimp_cluster SCRIMP_SOURCES)
+    add_library(scrimplb_cluster_objects OBJECT EXCLUDE_FROM_ALL)
+    scrimp_add_sources(scrimplb_cluster_objects ${sources})
     target_include_directories(scrimplb_cluster_objects PRIVATE ${PROJECT_SOURCE_DIR}/src)
     target_link_libraries(scrimplb_cluster_objects PRIVATE tl::expected Boost::headers)
-    scrimp_unity(scrimplb_cluster_objects)
     if(SCRIMP_RELEASE)
         target_compile_options(scrimplb_cluster_objects PRIVATE -Os)
     endif()
-    set(cluster_io_modules scrimplb_cluster_objects)
+    set(cluster_io scrimplb_cluster_objects)
 endif()
-scrimp_library(scrimplb_cluster cluster ${cluster_modules} ${cluster_io_modules})
+scrimp_library(scrimplb_cluster cluster scrimp_base scrimp_wire scrimp_swim ${cluster_io})
 set_target_properties(scrimplb_cluster PROPERTIES OUTPUT_NAME scrimplb-cluster)
 
 if(SCRIMP_WHOLE)
-    get_property(modules DIRECTORY PROPERTY scrimp_modules)
-    list(REMOVE_ITEM modules helpers text_formats)
-    list(TRANSFORM modules PREPEND scrimp_ OUTPUT_VARIABLE objects)
-    scrimp_library(scrimplb_library scrimplb ${objects})
+    get_property(parts DIRECTORY PROPERTY scrimp_libraries)
+    list(REMOVE_ITEM parts scrimp_helpers scrimp_text_formats)
+    scrimp_library(scrimplb_library scrimplb ${parts})
     set_target_properties(scrimplb_library PROPERTIES OUTPUT_NAME scrimplb)
     target_link_libraries(scrimplb_library INTERFACE
         nlohmann_json::nlohmann_json spdlog::spdlog_header_only
         "$<BUILD_INTERFACE:${HOGWEED_LIBRARY};${NETTLE_LIBRARY};${GMP_LIBRARY};${ZLIB_ARCHIVE}>"
         "$<BUILD_INTERFACE:${MBEDX509_LIBRARY};${MBEDCRYPTO_LIBRARY}>")
-    # What the modules were compiled with and their headers depend on: one definition, one program.
+    # Our headers must be compiled with the same definitions as the library.
     target_compile_definitions(scrimplb_library INTERFACE SPDLOG_FMT_EXTERNAL_HO)
     if(own)
         target_compile_definitions(scrimplb_library INTERFACE
             BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_ASIO_SEPARATE_COMPILATION)
-        # Hence one program links one of the two: CMake refuses both.
+        # These definitions differ between the two libraries, so CMake must reject linking both.
         foreach(library cluster library)
             set_target_properties(scrimplb_${library} PROPERTIES
                 INTERFACE_SCRIMPLB_LIBRARY ${library}
@@ -95,7 +87,7 @@ if(SCRIMP_WHOLE)
 endif()
 if(SCRIMP_PROGRAMS)
     install(TARGETS scrimplb DESTINATION ${CMAKE_INSTALL_BINDIR})
-    # Where the daemon looks for its helpers when they do not lie beside it.
+    # The daemon looks here for helpers that are not in its own folder.
     install(TARGETS scrimplb-fetch scrimplb-activate scrimplb-containers scrimplb-tunnel
             DESTINATION lib/scrimplb)
     install(PROGRAMS src/programs/scrimplb-lexicon DESTINATION lib/scrimplb)

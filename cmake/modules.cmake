@@ -1,66 +1,78 @@
-# A module is one folder of src/ and one library. Its name is its path with _ for /: service_routing.
-# It links the modules that it includes; CMakeLists.txt lists them from the bottom up.
+# Turns the folders of src/ into libraries and programs.
+#
+# A module is one folder of src/, and its layer is the first part of its path. The modules of a layer
+# share one static library, such as scrimp_service, so that small modules can be compiled together.
+# Each module's name is an alias of its library: service/routing is linked as scrimp_service_routing.
 
-# Layers that work with the event loop of Boost.Asio.
+# These layers use the event loop of Boost.Asio.
 set(asio_layers cluster runtime providers app)
 
-# Every packet, table and configuration goes through these. What the others do is rare, or waits for a
-# system call: they are compiled for size, which costs a machine less to hold and to build.
-set(quick_layers base text wire swim service proxy)
+# Every packet, routing table and configuration passes through these layers, so a release optimizes them
+# for speed. The other layers run rarely or wait for system calls, and are optimized for size.
+set(fast_layers base text wire swim service proxy)
 
-# scrimp_layer(OUT MODULE): the first part of its name; scrimp_kind: asio or plain.
-function(scrimp_layer out module)
-    string(REGEX REPLACE "_.*" "" layer ${module})
-    set(${out} ${layer} PARENT_SCOPE)
-endfunction()
-
-function(scrimp_kind out module)
-    scrimp_layer(layer ${module})
-    set(${out} plain PARENT_SCOPE)
+# scrimp_header_set(OUT LAYER): the precompiled headers that the layer uses (see precompiled.cmake).
+function(scrimp_header_set out layer)
     if(layer IN_LIST asio_layers)
         set(${out} asio PARENT_SCOPE)
+    elseif(SCRIMP_RELEASE AND NOT layer IN_LIST fast_layers)
+        set(${out} small PARENT_SCOPE)
+    else()
+        set(${out} plain PARENT_SCOPE)
     endif()
 endfunction()
 
-# Compiles the sources of a target sixteen at a time, so that what they include is parsed once and not
-# sixteen times: a third of the work of a build from nothing. It hides a header that a source forgot to
-# name; the fuzz preset, which compiles each source alone, finds those.
-option(SCRIMP_UNITY "Compile several sources of a module as one" ON)
-
-function(scrimp_unity target)
-    if(SCRIMP_UNITY)
-        set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 16)
-        if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-            # Of a type in an unnamed namespace g++ says so wherever it is not the main file.
-            target_compile_options(${target} PRIVATE -Wno-subobject-linkage)
-        endif()
-    endif()
-endfunction()
-
-# scrimp_module(FOLDER LINKS modules WITH libraries): the sources of src/FOLDER, without those of folders
-# below it.
+# scrimp_module(FOLDER [LIBRARY NAME] [LINKS MODULE…] [WITH LIBRARY…]): declares the module src/FOLDER,
+# without its subfolders. LIBRARY puts it into scrimp_NAME instead of its layer's library. It then never
+# shares a batch with other modules, and only programs that link it compile it.
 function(scrimp_module folder)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "LINKS;WITH")
-    string(REPLACE "/" "_" name ${folder})
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "LIBRARY" "LINKS;WITH")
+    string(REPLACE "/" "_" module scrimp_${folder})
+    string(REGEX REPLACE "/.*" "" layer ${folder})
+    set(library scrimp_${layer})
+    if(arg_LIBRARY)
+        set(library scrimp_${arg_LIBRARY})
+    endif()
+    if(NOT TARGET ${library})
+        add_library(${library} STATIC)
+        # Our headers take precedence over the include folders of a parent project.
+        target_include_directories(${library} BEFORE PRIVATE ${PROJECT_SOURCE_DIR}/src)
+        target_link_libraries(${library} PUBLIC scrimp_options)
+        set_property(DIRECTORY APPEND PROPERTY scrimp_libraries ${library})
+    endif()
+    if(NOT module STREQUAL library)
+        add_library(${module} ALIAS ${library})
+    endif()
+    set_property(DIRECTORY APPEND PROPERTY scrimp_libraries_of_${layer} ${library})
+
     file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/${folder}/*.cc)
     list(FILTER sources EXCLUDE REGEX "_test\\.cc$")
-    add_library(scrimp_${name} STATIC ${sources})
-    # Before the folders that another project names for all its targets, these included.
-    target_include_directories(scrimp_${name} BEFORE PRIVATE ${PROJECT_SOURCE_DIR}/src)
-    list(TRANSFORM arg_LINKS REPLACE "/" "_")
-    list(TRANSFORM arg_LINKS PREPEND scrimp_)
-    target_link_libraries(scrimp_${name} PUBLIC scrimp_options ${arg_LINKS} ${arg_WITH})
-    scrimp_kind(kind ${name})
-    scrimp_layer(layer ${name})
-    if(SCRIMP_RELEASE AND kind STREQUAL "plain" AND NOT layer IN_LIST quick_layers)
-        set(kind small)
-    endif()
-    scrimp_precompiled(scrimp_${name} ${kind})
-    scrimp_unity(scrimp_${name})
-    set_property(DIRECTORY APPEND PROPERTY scrimp_modules ${name})
-    set_property(DIRECTORY APPEND PROPERTY scrimp_modules_of_${layer} scrimp_${name})
+    set_property(TARGET ${library} APPEND PROPERTY SCRIMP_SOURCES ${sources})
+    set_property(TARGET ${library} PROPERTY SCRIMP_LAYER ${layer})
+
+    foreach(linked IN LISTS arg_LINKS)
+        string(REPLACE "/" "_" linked scrimp_${linked})
+        get_target_property(linked ${linked} NAME)
+        if(NOT linked STREQUAL library)
+            target_link_libraries(${library} PUBLIC ${linked})
+        endif()
+    endforeach()
+    target_link_libraries(${library} PUBLIC ${arg_WITH})
 endfunction()
 
+# Adds the sources to the libraries. Call this after the last scrimp_module().
+function(scrimp_compile_modules)
+    get_property(libraries DIRECTORY PROPERTY scrimp_libraries)
+    foreach(library IN LISTS libraries)
+        get_target_property(sources ${library} SCRIMP_SOURCES)
+        get_target_property(layer ${library} SCRIMP_LAYER)
+        scrimp_add_sources(${library} ${sources})
+        scrimp_header_set(headers ${layer})
+        scrimp_precompiled(${library} ${headers})
+    endforeach()
+endfunction()
+
+# scrimp_program(NAME MAIN LIBRARY…): one of the product's programs.
 function(scrimp_program name main)
     add_executable(${name} ${main})
     target_link_libraries(${name} PRIVATE ${ARGN})

@@ -1,4 +1,4 @@
-# Flags that every target shares.
+# The compiler and linker flags that all targets share.
 add_library(scrimp_options INTERFACE)
 target_include_directories(scrimp_options INTERFACE ${PROJECT_SOURCE_DIR}/src)
 target_compile_definitions(scrimp_options INTERFACE
@@ -13,24 +13,25 @@ set(warnings -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -W
 if(SCRIMP_WARNINGS)
     target_compile_options(scrimp_options INTERFACE ${warnings})
 else()
-    # The warnings that another project asks for are about its own sources. In a release they would
-    # take a seventh of the time, to repeat what the sanitized build says. Most unit tests are compiled
-    # only in the release build, so they keep their warnings.
-    target_compile_options(scrimp_options INTERFACE
-        "$<IF:$<BOOL:$<TARGET_PROPERTY:SCRIMP_IS_TEST>>,${warnings},-w>")
+    # Warnings make the build a seventh slower, and those of a parent project are for its own sources.
+    target_compile_options(scrimp_options INTERFACE -w)
 endif()
 set(fmt_library fmt::fmt-header-only)
 if(own)
     target_compile_definitions(scrimp_options INTERFACE
-        BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_ASIO_SEPARATE_COMPILATION)
+        BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT)
+    # The quick build compiles Boost.Asio with its precompiled headers instead.
+    if(NOT SCRIMP_QUICK)
+        target_compile_definitions(scrimp_options INTERFACE BOOST_ASIO_SEPARATE_COMPILATION)
+    endif()
     # The functions of these versions come from src/text/format_library.cc, so the linker drops the
     # shared library. That file depends on internals that later versions have changed.
     if(fmt_VERSION VERSION_LESS 11)
         set(fmt_library fmt::fmt)
     endif()
 else()
-    # Boost.Asio and fmt are the ones that the other project's sources compile.
-    # What it makes of this may be a shared library.
+    # Boost.Asio and fmt stay header-only, as in the parent project. That project may link our code
+    # into a shared library.
     set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 endif()
 
@@ -42,26 +43,34 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    # Warnings are g++'s business: clang's differ, and libstdc++ 12 sets some of them off itself.
-    target_compile_options(scrimp_options INTERFACE -Wno-error)
+    # libstdc++ 12 deprecates a function that its own stable_sort uses, and joined sources shadow each
+    # other's private names.
+    target_compile_options(scrimp_options INTERFACE -Wno-deprecated-declarations -Wno-shadow)
+endif()
+
+if(SCRIMP_QUICK)
+    # The linker must drop unused functions, because the precompiled headers define some that refer to
+    # libraries which a program does not link.
+    add_compile_options(-ffunction-sections)
+    add_link_options(-Wl,--gc-sections)
+    # Format strings are checked at compile time in all other builds.
+    add_compile_definitions(FMT_CONSTEVAL=)
 endif()
 
 if(SCRIMP_SANITIZE)
-    # What is asked of every pointer that is used makes a quarter of the build. The address sanitizer
-    # tells of a bad one too, and the fuzz targets are compiled with all of it.
-    set(of_pointers null,vptr,object-size,alignment,nonnull-attribute,returns-nonnull-attribute)
-    add_compile_options(-fsanitize=address,undefined -fno-sanitize=${of_pointers}
+    # These pointer checks would add a third to the build. AddressSanitizer also reports most invalid
+    # pointers, and the fuzz targets use all checks.
+    set(pointer_checks null,vptr,object-size,alignment,nonnull-attribute,returns-nonnull-attribute)
+    add_compile_options(-fsanitize=address,undefined -fno-sanitize=${pointer_checks}
                         -fno-sanitize-recover=all -fno-omit-frame-pointer)
-    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-        # Each access asks by a call: a sixth less to compile than the same question written out.
-        add_compile_options(--param=asan-instrumentation-with-call-threshold=0)
-    endif()
+    # Checking each access with a function call is quicker to compile than checking it inline.
+    add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize-address-outline-instrumentation>)
     add_link_options(-fsanitize=address,undefined)
 endif()
 
 if(SCRIMP_RELEASE)
-    # What a small machine needs least: no libstdc++.so to load, no function that nobody calls, and what
-    # hardening costs next to nothing. Asserts stay on.
+    # A release is hardened, keeps its assertions, and saves memory: it does not load libstdc++.so, and
+    # contains no unused functions.
     add_compile_options(-fstack-protector-strong -fstack-clash-protection -ffunction-sections
                         -fdata-sections)
     if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")

@@ -1,20 +1,12 @@
 # shellcheck shell=bash
-# Configuring and building with CMake presets. Sourced by ./dev.
+# Configures and builds the presets of CMakePresets.json. ./dev sources this file.
 
-# The compiler's peak is 1,300 MB, for a batch of tests with sanitizers.
-job_megabytes=1500
+# Below this amount of available memory, g++ is told to use less memory and more time.
+gcc_megabytes=1500
+# One compiler process then needs this much memory, as does the quick build.
+least_megabytes=700
 
-configure() {
-    [ -f "build/$1/build.ninja" ] || cmake --preset "$1" >"/dev/null"
-}
-
-# Adds the tests to the release build. The product is not compiled again.
-configure_tests() {
-    grep -qsx 'SCRIMP_TESTS:BOOL=ON' build/release/CMakeCache.txt ||
-        cmake --preset release -DSCRIMP_TESTS=ON >/dev/null
-}
-
-# The memory that is available, or the limit of our control group or of one above it if that is less.
+# Prints the available memory in MB, or the limit of our control group if that is lower.
 available_megabytes() {
     local group file limit least
     least=$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo)
@@ -32,30 +24,50 @@ available_megabytes() {
     echo "$least"
 }
 
-# One for each processor, as far as the memory allows.
+# build_jobs [PRESET]: prints the number of compiler processes, one per CPU if the memory allows.
 build_jobs() {
-    local megabytes jobs
+    local megabytes jobs each=$gcc_megabytes
+    [ "${1:-}" != quick ] || each=$least_megabytes
     megabytes=$(available_megabytes)
-    jobs=$((megabytes / job_megabytes))
-    if [ $jobs = 0 ]; then
-        echo "./dev: the compiler needs $job_megabytes MB of memory, and $megabytes MB are available." \
-            "Without swap the build may fail. Make the packages on a larger machine:" \
-            "./dev package --arch $(dpkg --print-architecture)" >&2
-        jobs=1
+    if [ "$megabytes" -lt $least_megabytes ]; then
+        echo "./dev: the compiler needs up to $least_megabytes MB of memory, and $megabytes MB are" \
+            "available. If the build fails, add swap, or build the packages on a larger machine:" \
+            "./dev package --arch $(own_architecture)" >&2
     fi
-    echo $((jobs < $(nproc) ? jobs : $(nproc)))
+    jobs=$((megabytes / each))
+    jobs=$((jobs < $(nproc) ? jobs : $(nproc)))
+    echo $((jobs > 0 ? jobs : 1))
 }
 
-# build PRESET [TARGET...]
+# Prints Debian's name for this machine's architecture, on any distribution.
+own_architecture() {
+    dpkg --print-architecture 2>/dev/null || uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'
+}
+
+# configure PRESET: creates build/PRESET, unless it exists. Prints CMake's output only if it fails.
+configure() {
+    local output options=()
+    [ ! -f "build/$1/build.ninja" ] || return 0
+    [ "$(available_megabytes)" -ge $gcc_megabytes ] || options+=(-DSCRIMP_LOW_MEMORY=ON)
+    # Other distributions do not have Debian's name for the compiler.
+    if [[ $1 =~ ^(quick|dev)$ ]] && ! command -v clang++-19 >/dev/null; then
+        options+=("-DCMAKE_CXX_COMPILER=$(command -v clang++ || echo g++)")
+    fi
+    output=$(cmake --preset "$1" "${options[@]}" 2>&1) && return
+    echo "$output" >&2
+    return 1
+}
+
+# build PRESET [TARGET…]
 build() {
     local preset=$1
     shift
-    configure "$preset"
-    cmake --build "build/$preset" --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs)}" \
-        ${1:+--target "$@"}
+    configure "$preset" || return
+    NINJA_STATUS='[%p, %f of %t, %es] ' cmake --build "build/$preset" \
+        --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs "$preset")}" ${1:+--target "$@"}
 }
 
-# Every C++ file of ours, a line each.
+# Prints the names of all our C++ files.
 cpp_sources() {
     git ls-files --cached --others --exclude-standard '*.cc' '*.h'
 }

@@ -1,32 +1,35 @@
 # shellcheck shell=bash
-# What a Debian machine needs, by purpose, and how it gets there. Sourced by ./dev.
+# Lists the Debian packages for each purpose, and installs those that are missing. ./dev sources this
+# file.
 
 # "debian 12", from the machine's os-release.
 release=$(. /etc/os-release 2>/dev/null && echo "${ID:-} ${VERSION_ID:-}") || true
-# Every other package has one name on all releases.
+# All other packages have the same name on Debian 12 and 13.
 case $release in
     'debian 12') boost_package=libboost1.81-dev ;; # Its libboost-dev, 1.74, is too old.
     *) boost_package=libboost-dev ;;
 esac
 library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
     libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
-build_packages=(g++ cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
+build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
-arm64_packages=(g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
+quick_packages=(clang-19 mold libgtest-dev)
+sanitizer_packages=("${quick_packages[@]}" libclang-rt-19-dev llvm-19) # llvm-19 names the lines in reports.
+arm64_packages=(g++ g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
 # The unit tests of check-haproxy run the real program, which reads the system's CA bundle.
-unit_packages=(libgtest-dev mold haproxy ca-certificates)
+unit_packages=(libgtest-dev haproxy ca-certificates)
 demo_packages=(nginx libnginx-mod-stream openssl)
 package_packages=(build-essential debhelper lintian ca-certificates apt-utils gpg gpg-agent rpm)
 # The full container image takes its programs from these.
 image_packages=(nginx libnginx-mod-stream s6 busybox-static ca-certificates curl iproute2 iptables
     nftables wireguard-tools wireguard-go)
-lint_packages=(libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck npm)
+lint_packages=(g++ libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck npm)
 go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
 # For README's ./dev test. The load generator is a Go program, and nmap lists the TLS ciphers.
 main_test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" golang-go golang-golang-x-net-dev
     nmap)
-# What a suite of tests/e2e needs besides, if its text matches the pattern.
+# A suite of tests/e2e also needs these packages if its source matches the pattern.
 declare -A suite_packages=(
     ['harness\.(go|mixed|traffic)']="${go_packages[*]}"
     ['harness\.(packages|installed|site_case)']="${package_packages[*]} ssl-cert systemd jq certbot
@@ -59,28 +62,30 @@ declare -A suite_packages=(
 )
 # Debian 13 has no lexicon.
 [ "$release" != 'debian 12' ] || suite_packages[lexicon]='python3-lexicon python3-dnspython'
-# Only for ./dev test --all.
+# Only the nightly parts use Ceph.
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
 # shellcheck disable=SC2206  # Names of packages.
-test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} serf)
-# Judges whether everybody can use the dashboard (tests/e2e/harness/axe.py): a script for the browser,
-# from the npm registry.
+test_packages=(g++ "${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} serf)
+# This npm package checks the dashboard's accessibility (tests/e2e/harness/axe.py).
 axe_package=axe-core@4.14.1
 bench_packages=(wrk curl nghttp2-client)
-storm_packages=(libbenchmark-dev)
-fuzz_packages=(clang-19 libclang-rt-19-dev)
+storm_packages=(g++ libbenchmark-dev libgtest-dev)
 
-# setup PURPOSE…: what is missing for building, and for each of these.
+# setup PURPOSE…: installs what is missing for these presets and purposes.
 setup() {
     local purpose wanted=()
     for purpose in "$@"; do
         case $purpose in
-            release) ;;
+            quick) wanted+=("${quick_packages[@]}") ;;
+            dev | fuzz) wanted+=("${sanitizer_packages[@]}") ;;
+            release) wanted+=(g++) ;;
+            gcc) wanted+=(g++ "${unit_packages[@]}") ;;
+            coverage) wanted+=(g++ gcovr) ;;
             arm64) wanted+=("${arm64_packages[@]}") ;;
-            dev | unit) wanted+=("${unit_packages[@]}") ;;
-            demo) wanted+=("${demo_packages[@]}") ;;
+            unit) wanted+=("${unit_packages[@]}") ;;
+            demo) wanted+=("${quick_packages[@]}" "${demo_packages[@]}") ;;
             package) wanted+=("${package_packages[@]}") ;;
-            image) wanted+=("${image_packages[@]}") ;;
+            image) wanted+=(g++ "${image_packages[@]}") ;;
             main-test) wanted+=("${main_test_packages[@]}") ;;
             test) wanted+=("${test_packages[@]}") ;;
             ceph) wanted+=("${ceph_packages[@]}") ;;
@@ -88,36 +93,37 @@ setup() {
             bench) wanted+=("${bench_packages[@]}") ;;
             storm) wanted+=("${storm_packages[@]}") ;;
             storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
-            fuzz) wanted+=("${fuzz_packages[@]}") ;;
             lint) wanted+=("${lint_packages[@]}" "${go_packages[@]}") ;;
             *)
-                echo "./dev: '$purpose' is neither a preset (release, dev, arm64, storm, storm-clang," \
-                    "fuzz) nor another purpose (demo, unit, main-test, test, ceph, aws, package, image, bench, lint)" >&2
+                echo "./dev: '$purpose' is neither a preset of CMakePresets.json nor one of demo," \
+                    "unit, main-test, test, ceph, aws, package, image, bench and lint" >&2
                 return 2
                 ;;
         esac
     done
     install_missing "${wanted[@]}"
     if [[ " $* " = *' aws '* ]]; then fetch_aws_tools; fi
+    if [[ " $* " = *' lint '* ]]; then fetch_actionlint; fi
 }
 
-# setup_suite FILE: what one suite of tests/e2e needs, behind the proxy that SCRIMP_ENGINE names.
+# setup_suite [FILE…]: installs what these suites need, with the proxy that SCRIMP_ENGINE names.
 setup_suite() {
+    [ $# -gt 0 ] || return 0
     local pattern wanted=("${e2e_packages[@]}" "${SCRIMP_ENGINE:-nginx}")
     for pattern in "${!suite_packages[@]}"; do
         # shellcheck disable=SC2206  # Names of packages.
-        if grep -qE "$pattern" "$1"; then wanted+=(${suite_packages[$pattern]}); fi
+        if grep -qE "$pattern" "$@"; then wanted+=(${suite_packages[$pattern]}); fi
     done
-    if grep -q 'harness\.radosgw' "$1"; then wanted+=("${ceph_packages[@]}"); fi
+    if grep -q 'harness\.radosgw' "$@"; then wanted+=("${ceph_packages[@]}"); fi
     install_missing "${wanted[@]}"
-    if grep -q 'harness\.aws_' "$1"; then fetch_aws_tools; fi
-    if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$1"; then fetch_docker; fi
-    if grep -q 'which("traefik"' "$1"; then fetch_traefik; fi
-    if grep -q 'harness\.guest' "$1"; then fetch_kernel; fi
-    if grep -q 'harness\.small_server' "$1"; then fetch_server_image; fi
+    if grep -q 'harness\.aws_' "$@"; then fetch_aws_tools; fi
+    if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$@"; then fetch_docker; fi
+    if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
+    if grep -q 'harness\.guest' "$@"; then fetch_kernel; fi
+    if grep -q 'harness\.small_server' "$@"; then fetch_server_image; fi
 }
 
-# install_missing [PACKAGE…]: these, and what every build needs.
+# install_missing [PACKAGE…]: installs these packages, and those that every build needs.
 install_missing() {
     local package missing=()
     for package in $(printf '%s\n' "${build_packages[@]}" "$@" | sort -u); do
@@ -127,12 +133,22 @@ install_missing() {
     if [[ " $* " = *' npm '* ]]; then fetch_axe && fetch_programs; fi
 }
 
-# Without it the tests that need it are left out, and say so.
+# If this download fails, the tests that need it report that they are skipped.
 fetch_axe() {
     [ ! -f "build/${axe_package/@/-}.tgz" ] || return 0
     mkdir -p build
     npm pack --silent --pack-destination build "$axe_package" >/dev/null ||
         echo "./dev: no $axe_package from the npm registry" >&2
+}
+
+# Debian has no actionlint, which checks the GitHub workflows. Without it, that check fails.
+fetch_actionlint() {
+    [ ! -x build/actionlint/bin/actionlint ] && ! command -v actionlint >/dev/null || return 0
+    if command -v micromamba >/dev/null; then
+        micromamba create --yes --quiet --prefix "$PWD/build/actionlint" --channel conda-forge actionlint
+    else
+        echo "./dev: the check of the workflows will fail; install actionlint or micromamba" >&2
+    fi
 }
 
 # Debian packages neither OpenTofu nor its AWS provider. Without them, the AWS tests fail.
@@ -193,14 +209,14 @@ fetch_server_image() {
         build/server-image trixie
 }
 
-# Applications as people write them, for the tests behind each proxy. Without them these are left out.
+# Downloads the real applications, such as socket.io, that programs_test.py runs behind each proxy.
 fetch_programs() {
     local lock=tests/e2e/programs/package-lock.json folder=build/programs
     ! cmp -s $lock $folder/node_modules/package-lock.json || return 0
     mkdir -p $folder
     cp tests/e2e/programs/package.json $lock $folder
     if npm ci --silent --ignore-scripts --no-audit --no-fund --prefix $folder >/dev/null; then
-        cp $lock $folder/node_modules # Only a whole one counts.
+        cp $lock $folder/node_modules # This marks the installation as complete.
     else
         echo "./dev: no socket.io and others from the npm registry" >&2
     fi
@@ -231,8 +247,8 @@ as_root() {
     fi
 }
 
-# Installing nginx must not open port 80 on somebody's machine: nothing that a package brings is
-# started, which is what policy-rc.d is for.
+# Installing nginx must not open port 80 on the user's machine. policy-rc.d keeps packages from starting
+# their services.
 without_starting_services() (
     policy=/usr/sbin/policy-rc.d
     if [ ! -e $policy ]; then
@@ -244,7 +260,7 @@ without_starting_services() (
     "$@"
 )
 
-# Units that start with the machine, one a line.
+# Prints the units that start at boot.
 starting_units() {
     [ ! -d /run/systemd/system ] ||
         systemctl list-unit-files --state=enabled --no-legend --plain | cut -d ' ' -f 1 | LC_ALL=C sort
@@ -277,7 +293,7 @@ install_packages() {
         return 1
     fi
     rm -f "$log"
-    # Nor shall what came for a demonstration or a test start with the machine.
+    # The new services must not start at the next boot either.
     mapfile -t came < <(LC_ALL=C comm -13 <(echo "$before") <(starting_units))
     [ ${#came[@]} -eq 0 ] || as_root systemctl disable --quiet "${came[@]}" 2>/dev/null || true
 }

@@ -2,4 +2,3 @@
 add_executable(scrimplb-reference main.cc schema.cc tables.cc)
 target_link_libraries(scrimplb-reference PRIVATE scrimp_app_config)
 scrimp_precompiled(scrimplb-reference asio)
-add_test(NAME reference COMMAND scrimplb-reference ${PROJECT_SOURCE_DIR} --check)

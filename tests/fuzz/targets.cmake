@@ -1,7 +1,6 @@
-# A fuzz target is one NAME_fuzz.cc with its corpus in corpus/NAME_fuzz/; it links the modules whose
-# headers it includes, so adding one needs no line here.
+# A fuzz target is a file NAME_fuzz.cc, with its corpus in corpus/NAME_fuzz/. It is linked with the modules
+# whose headers it includes, so a new target needs no line here.
 file(GLOB fuzz_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/*_fuzz.cc)
-set(fuzz_folder ${CMAKE_CURRENT_LIST_DIR})
 
 function(scrimp_fuzz_modules source out)
     file(STRINGS ${source} includes REGEX "^#include \"[a-z_]+/")

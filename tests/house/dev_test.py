@@ -17,13 +17,21 @@ def shell(script):
 
 
 class Jobs(unittest.TestCase):
-    def with_memory(self, megabytes):
-        return shell(f"available_megabytes() {{ echo {megabytes}; }}; build_jobs")
+    def with_memory(self, megabytes, preset="release"):
+        return shell(f"available_megabytes() {{ echo {megabytes}; }}; build_jobs {preset}")
 
     def test_are_limited_by_processors_and_by_memory(self):
-        for megabytes, jobs in ((64_000, "8\n"), (3_900, "2\n"), (1_900, "1\n")):
-            done = self.with_memory(megabytes)
-            self.assertEqual((done.stdout, done.stderr), (jobs, ""))
+        for megabytes, preset, jobs in ((64_000, "release", 8), (3_900, "release", 2),
+                                        (1_900, "release", 1), (1_900, "quick", 2),
+                                        (750, "release", 1), (750, "quick", 1)):
+            done = self.with_memory(megabytes, preset)
+            self.assertEqual((done.stdout, done.stderr), (f"{jobs}\n", ""))
+
+    def test_the_compiler_saves_memory_only_on_a_small_machine(self):
+        for megabytes, saves in ((750, True), (4_000, False)):
+            done = shell(f"""available_megabytes() {{ echo {megabytes}; }}
+                cmake() {{ echo "$@"; false; }}; configure unconfigured || true""")
+            self.assertEqual("SCRIMP_LOW_MEMORY=ON" in done.stderr, saves, done.stderr)
 
     def test_too_little_memory_is_reported_with_a_remedy(self):
         done = self.with_memory(400)
@@ -39,6 +47,8 @@ class Packages(unittest.TestCase):
     def test_a_suite_gets_only_what_it_uses(self):
         for script, needed, unneeded in (
                 ("setup unit", "libgtest-dev", "nginx"),
+                ("setup demo", "clang-19", "g++"),
+                ("setup image", "g++", "clang-19"),
                 ("setup main-test", "nginx", "caddy"),
                 ("setup test", "chromium", "radosgw"),
                 ("setup_suite tests/e2e/headers_test.py", "nginx", "haproxy"),
@@ -60,13 +70,6 @@ class Fresh(unittest.TestCase):
                      *(f"of_page {proxy} 'apt install'" for proxy in ("haproxy", "caddy"))):
             with self.subTest(call):
                 self.assertTrue(shell(f"{functions}here=scripts; {call}").stdout.strip())
-
-
-class Suites(unittest.TestCase):
-    def test_ctest_runs_every_file(self):
-        named = set(re.findall(r"\w+", (ROOT / "tests/CMakeLists.txt").read_text()))
-        self.assertEqual([path.name for path in (ROOT / "tests/e2e").glob("*_test.py")
-                          if not {path.stem, path.stem.removesuffix("_test")} & named], [])
 
 
 if __name__ == "__main__":

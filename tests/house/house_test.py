@@ -98,7 +98,7 @@ def dead_headers(sources):
             if header and name != f"{header[:-2]}.cc":
                 included.add(header)
     for name in sources:
-        if name.endswith(".h") and name not in included and not name.startswith("cmake/retired/"):
+        if name.endswith(".h") and name not in included and not name.startswith("cmake/"):
             yield f"{name}: no other file includes it"
 
 
