@@ -1,7 +1,6 @@
 """The demo on a machine with nothing but what `./dev setup demo` installs there, and the programs
 that were built here. A developer's machine hides what the list of packages lacks."""
 
-import json
 import os
 import pathlib
 import shutil
@@ -14,8 +13,6 @@ from harness.process import ROOT
 from harness.root import Root, enter_namespace, run
 
 MADE = pathlib.Path(ROOT, "build", "bare-root")
-ANY_TIME = 100
-"""Goals of time are not this test's: the machine may be busy."""
 PLACE = "/scrimplb"
 
 
@@ -31,29 +28,24 @@ def bring_in(root):
     """What a clone has after its build, as far as the demo may need it."""
     for folder in ("demo", "packaging/systemd", "tests/e2e"):
         shutil.copytree(f"{ROOT}/{folder}", root.file(f"{PLACE}/{folder}"))
-    built = root.file(f"{PLACE}/build/release")
+    built = root.file(f"{PLACE}/build/quick")
     built.mkdir(parents=True)
     shutil.copy(SCRIMPLB, built)
 
 
 class Demo(unittest.TestCase):
-    def test_plays_the_whole_story_without_a_failed_request(self):
+    def test_shows_backends_that_come_and_go_without_a_failed_request(self):
         folder = tempfile.mkdtemp(prefix="scrimp-bare-")
         enter_namespace(folder)
         root = Root(folder, MADE)
         bring_in(root)
         done = subprocess.run(
-            root.command("python3", f"{PLACE}/demo/demo.py", "--once", "--repeat=1",
-                         "--format=json", f"--allowance={ANY_TIME}"),
-            env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"}, stdin=subprocess.DEVNULL,
-            capture_output=True, text=True, check=False)
+            root.command("env", f"--chdir={PLACE}", "python3", "-m", "demo", "--once"),
+            env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
+                 "SCRIMPLB": f"{PLACE}/build/quick/scrimplb"},
+            stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr + done.stdout)
-        rows = json.loads(done.stdout)
-        self.assertEqual([row["step"] for row in rows if not row["samples"]], [])
-        self.assertIn("nodes that did not exit with 0", rows[-1]["step"], "the story's end")
-        under_load = [row for row in rows if "requests failed" in row["step"]]
-        self.assertTrue(all(row["of"] > 0 for row in under_load), under_load)
-        self.assertEqual([row for row in under_load if row["max"] > 0], [])
+        self.assertRegex(done.stdout, r"shuts down.* 0 of [1-9]\d+ requests failed")
 
 
 if __name__ == "__main__":

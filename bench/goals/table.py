@@ -1,22 +1,18 @@
-"""What was measured, beside its goal.
+"""The measurements beside their goals.
 
-Two kinds of rows. A Count (requests failed, reloads) is a matter of being right: beyond its goal
-the story did not hold. A Measure (seconds, megabytes) depends on the machine too: beyond its goal
-it is shown as missed, and only beyond `allowance` times the goal did the story not hold. Memory
-depends only on the C library and the size of pages, so it may be twice its goal.
+A Count, such as failed requests, fails if it exceeds its goal. A Measure also depends on the
+machine, so it is first shown as missed. A time fails at `allowance` times its goal, and memory at
+twice its goal. The last column has the original Go program's figure on two cores, if it is known.
 
-Beside them stands what the original Go program took for the same step, measured on a machine of two
-cores over loopback; empty where nothing was measured.
-
-"sent again": kept-alive connections that nginx closed while a request was on its way. Clients send
-such a request once more (harness/load_generator.py), so it is not a failure, but it is told.
+"Sent again" counts requests on a keep-alive connection that nginx closed at the same moment.
+Clients repeat such requests (harness/load_generator.py), so they are not failures.
 """
 
 import statistics
 from dataclasses import dataclass, field
 
 allowance = 5
-"""A machine busy with other work misses a goal by some factor; a broken daemon by orders."""
+"""A busy machine misses a goal by a small factor, and a broken daemon by much more."""
 
 
 @dataclass
@@ -25,25 +21,25 @@ class Measure:
     unit: str
     goal: float
     original: str = ""
-    samples: list = field(default_factory=list)
+    samples: list[float] = field(default_factory=list)
 
     @property
-    def value(self):
+    def value(self) -> float:
         return statistics.median(self.samples)
 
     @property
-    def held(self):
+    def held(self) -> bool:
         factor = allowance if self.unit == "s" else 2
         return bool(self.samples) and self.value <= factor * self.goal
 
     @property
-    def verdict(self):
+    def verdict(self) -> str:
         if not self.held:
             return "FAILED"
         return "ok" if self.value <= self.goal else "missed"
 
     @property
-    def measured(self):
+    def measured(self) -> str:
         if not self.samples:
             return "nothing"
         spread = ""
@@ -51,7 +47,7 @@ class Measure:
             spread = f"  ({min(self.samples):.3f} to {max(self.samples):.3f})"
         return f"{self.value:.3f} {self.unit}{spread}"
 
-    def as_json(self):
+    def as_json(self) -> dict[str, object]:
         return {"step": self.step, "unit": self.unit, "goal": self.goal, "median": self.value,
                 "original": self.original,
                 "samples": [round(sample, 4) for sample in self.samples],
@@ -63,38 +59,41 @@ class Count:
     step: str
     goal: int
     original: str = ""
-    samples: list = field(default_factory=list)
+    samples: list[int] = field(default_factory=list)
     of: int = 0
     resent: int = 0
-    notes: list = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
 
     @property
-    def value(self):
+    def value(self) -> int:
         return max(self.samples)
 
     @property
-    def held(self):
+    def held(self) -> bool:
         return bool(self.samples) and self.value <= self.goal
 
     @property
-    def verdict(self):
+    def verdict(self) -> str:
         return "ok" if self.held else "FAILED"
 
     @property
-    def measured(self):
+    def measured(self) -> str:
         if not self.samples:
             return "nothing"
         shown = f"{sum(self.samples)} of {self.of}" if self.of else f"{self.value}"
         resent = [f"{self.resent} sent again"] if self.resent else []
         return "; ".join([shown, *resent, *self.notes])
 
-    def as_json(self):
+    def as_json(self) -> dict[str, object]:
         return {"step": self.step, "goal": self.goal, "max": self.value, "of": self.of,
                 "resent": self.resent, "original": self.original, "samples": self.samples,
                 "notes": self.notes, "verdict": self.verdict}
 
 
-def render(rows):
+Row = Measure | Count
+
+
+def render(rows: list[Row]) -> str:
     """Lines of aligned columns: step, measured, goal, verdict, the original."""
     cells = [("step", "measured (median of several)", "goal", "", "the original")]
     for row in rows:
