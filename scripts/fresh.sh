@@ -139,7 +139,7 @@ run_parts() {
     # shellcheck disable=SC2086  # Words of a command.
     case ,$parts, in *,demo,*) do_part demo $demo --once ;; esac
     case ,$parts, in
-        *,test,*) # One of the tests makes a root with packages of its own.
+        *,test,*)
             # shellcheck disable=SC2086
             step "$tests" as_user connected $tests ${SCRIMP_FRESH_TESTS:+-R "$SCRIMP_FRESH_TESTS"}
             ;;

@@ -1,116 +1,121 @@
 # shellcheck shell=bash disable=SC2154
-# The commands that run tests and linters. Sourced by ./dev, which sets programs and arguments.
+# The commands that run the suites of tests/suites.txt. ./dev sources this file, and sets `programs`.
 
-# Tests at a time. Most of them wait for other processes: six keep two processors busy.
-parallel_tests=6
-# The output of all tests of the latest run.
+# The number of suites that run at the same time. They mostly wait, so four share two CPUs well.
+parallel_tests=4
+# This file receives the output of all suites of a run.
 tests_log=build/tests.log
 
-# run_unit [LAYER [FILTER]]
-run_unit() {
-    local preset=dev layer layers=() filter='*' status=0 runner=()
-    take_architecture "$@"
-    set -- "${arguments[@]}"
-    # A Raspberry Pi's processor: qemu is slow at the pointer authentication of newer ones.
-    if is_foreign; then preset=arm64 runner=(qemu-aarch64 -cpu cortex-a72); fi
-    for layer in src/* sim; do
-        [ -z "$(find "$layer/" -name '*_test.cc' -print -quit)" ] || layers+=("${layer#src/}")
+# Sets `test_build` to the preset that --sanitize selects, and `arguments` to the other words.
+take_test_build() {
+    local word
+    test_build=quick arguments=()
+    for word in "$@"; do
+        if [ "$word" = --sanitize ]; then test_build=dev; else arguments+=("$word"); fi
     done
-    if [ $# -gt 0 ]; then
-        [[ " ${layers[*]} " = *" $1 "* ]] || refuse "there is no layer '$1'; these are: ${layers[*]}"
-        layers=("$1")
+}
+
+suites() {
+    python3 -B scripts/suites.py "$@"
+}
+
+# needed KIND: prints the rest of those lines of `needs` that begin with KIND.
+needed() {
+    sed -n "s/^$1 //p" <<<"$needs"
+}
+
+is_needed() {
+    grep -qx "$1" <<<"$needs"
+}
+
+# build_daemon PRESET: builds the programs under test, and exports their path to the suites.
+build_daemon() {
+    if [ "$1" = release ]; then build release; else build "$1" "${programs[@]}"; fi
+    export SCRIMPLB=$PWD/build/$1/scrimplb
+}
+
+# Builds the programs of other presets that `needs` names, and the packages that all suites share.
+build_other_needs() {
+    local preset targets
+    for preset in $(needed build | cut -d ' ' -f 1 | sort -u); do
+        mapfile -t targets < <(needed "build $preset")
+        setup "$preset"
+        build "$preset" "${targets[@]}"
+    done
+    if is_needed packages && [ ! -d "${SCRIMP_PACKAGES:-}" ]; then
+        export SCRIMP_PACKAGES=$PWD/build/test-packages
+        packaging/build "${SCRIMPLB%/*}" "$SCRIMP_PACKAGES" >/dev/null
     fi
-    [ $# -lt 2 ] || filter="*$2*"
-    setup $preset
-    build $preset "${layers[@]/%/_test}"
-    for layer in "${layers[@]}"; do
-        run_shards "$filter" "${runner[@]}" "build/$preset/${layer}_test" || status=1
-    done
-    return $status
 }
 
-# run_coverage [LAYER…]: the lines of each layer that the unit tests of these layers run.
-run_coverage() {
-    local layer
-    [ $# -gt 0 ] || set -- service app
-    for layer in "$@"; do
-        [[ $layer != */* && -n $(find src/ -path "src/$layer/*_test.cc" -print -quit) ]] ||
-            refuse "there is no layer '$layer' with unit tests in src/"
-    done
-    install_missing "${unit_packages[@]}" gcovr
-    build coverage "${@/%/_test}"
-    find build/coverage -name '*.gcda' -delete
-    for layer in "$@"; do run_shards '*' "build/coverage/${layer}_test"; done
-    for layer in "$@"; do
-        echo "src/$layer, file by file in build/coverage/$layer.txt:"
-        gcovr --filter "src/$layer/" --sort-percentage --print-summary \
-            --output "build/coverage/$layer.txt" "build/coverage/CMakeFiles/scrimp_$layer"*.dir
-    done
-}
-
-# run_shards FILTER COMMAND…: a GoogleTest program, a part of its tests on each processor.
-run_shards() {
-    local shard shards=() status=0 options=("--gtest_filter=$1" --gtest_brief=1)
-    shift
-    grep -q '^  ' <<<"$("$@" "${options[@]}" --gtest_list_tests)" ||
-        refuse "no test of ${*: -1} matches"
-    for shard in $(seq 0 $(($(nproc) - 1))); do
-        GTEST_TOTAL_SHARDS=$(nproc) GTEST_SHARD_INDEX=$shard "$@" "${options[@]}" &
-        shards+=($!)
-    done
-    for shard in "${shards[@]}"; do wait "$shard" || status=1; done
-    return $status
-}
-
-# run_suite NAME [--full]
+# run_suite [--sanitize] NAME [--full]: runs one file of tests/e2e, and shows its output.
 run_suite() {
-    local suite=tests/e2e/${1//-/_}_test.py whole=
-    [ -f "$suite" ] || refuse "there is no $suite"
-    case ${2:-} in
+    local name needs whole='' daemon targets
+    take_test_build "$@"
+    set -- "${arguments[@]}"
+    name=${1:-} && name=${name//-/_}_test
+    [ -f "tests/e2e/$name.py" ] || refuse "there is no tests/e2e/$name.py"
+    case ${*:2} in
         '') ;;
         --full) whole=1 ;;
-        *) refuse "there is no option '$2'; --full is" ;;
+        *) refuse "there is no option '${*:2}'; use --full or --sanitize" ;;
     esac
-    setup_suite "$suite"
-    case $1 in
-        *library | full?image) build release ;;
-        *) build release "${programs[@]}" ;;
-    esac
-    case $1 in
-        arm64) setup package arm64 && build arm64 "${programs[@]}" ;;
-        situations) setup unit && configure_tests && build release admin_test ;;
-    esac
-    SCRIMP_WHOLE=$whole PYTHONDONTWRITEBYTECODE=1 env --chdir=tests/e2e \
-        ./isolated.sh python3 -m unittest -v "$(basename "$suite" .py)"
+    needs=$(suites file-needs "$name")
+    daemon=$test_build
+    if [ -n "$whole" ] || is_needed optimized; then
+        [ "$test_build" = quick ] || refuse "this suite needs the optimized build; omit --sanitize"
+        daemon=release
+    fi
+    setup "$daemon"
+    setup_suite "tests/e2e/$name.py"
+    if [ -z "${SCRIMPLB:-}" ]; then build_daemon "$daemon"; fi
+    mapfile -t targets < <(needed program)
+    if [ ${#targets[@]} -gt 0 ]; then
+        setup unit "$test_build"
+        build "$test_build" "${targets[@]}"
+    fi
+    build_other_needs
+    SCRIMP_ADMIN_TEST=$PWD/build/$test_build/admin_test SCRIMP_WHOLE=$whole PYTHONDONTWRITEBYTECODE=1 \
+        env --chdir=tests/e2e ./isolated.sh python3 -m unittest -v "$name"
 }
 
 # run_proxies [SUITE…]
 run_proxies() {
     install_missing mmdebstrap "${e2e_packages[@]}"
-    build release "${programs[@]}"
-    as_root env "PATH=$PATH:/usr/sbin" scripts/proxies.sh "$@"
+    setup release
+    build_daemon release
+    as_root env "PATH=$PATH:/usr/sbin" "SCRIMPLB=$SCRIMPLB" scripts/proxies.sh "$@"
 }
 
-# run_tests [--extended | --all] [OPTION of ctest…]
+# run_tests [--sanitize] [--extended | --all | --part NUMBER] [OPTION of ctest…]
 run_tests() {
-    local option options=() scope=main status=0
-    for option in "$@"; do
-        case $option in
-            --all | --extended) scope=${option#--} ;;
-            *) options+=("$option") ;;
+    local job jobs=main options=() status=0 parts
+    take_test_build "$@"
+    set -- "${arguments[@]}"
+    parts=$(suites parts | paste -sd ' ')
+    while [ $# -gt 0 ]; do
+        case $1 in
+            --extended) jobs=ci test_build=dev ;;
+            --all) jobs="main ci $parts" test_build=dev ;;
+            --part | --part=*)
+                if [ "$1" = --part ]; then jobs=${2:-} && shift; else jobs=${1#*=}; fi
+                [[ $jobs =~ ^[0-9]+$ && " $parts " = *" $jobs "* ]] ||
+                    refuse "there is no part '$jobs'; these are: $parts"
+                test_build=dev
+                ;;
+            *) options+=("$1") ;;
         esac
+        shift
     done
-    # A selection by name or label applies to every test that is not long.
-    if [[ $scope = main && " ${options[*]}" =~ \ (-[REL]|--(tests|exclude|label)-) ]]; then
-        scope=selected
+    # A selection by name searches the chosen jobs together. By default, these are both jobs of CI.
+    if [[ " ${options[*]}" =~ \ (-[REL]|--(tests|exclude|label)-) ]]; then
+        [ "$jobs" != main ] || jobs='main ci'
+        jobs=${jobs// /|}
     fi
-    case $scope in
-        main) run_scope release main-test long 'unit|main' unit_tests ;;
-        extended) run_scope dev test 'unit|main|long' '' extended_tests ;;
-        selected) run_scope dev test 'subset|long' '' all ;;
-        all) SCRIMP_ALL=1 run_scope dev 'test ceph aws storm arm64' 'subset|repeated' '' all ;;
-    esac
-    [ "$scope" != all ] || [ ${#options[@]} -gt 0 ] || ./dev sim || status=$?
+    mkdir -p build
+    : >$tests_log
+    trap 'jobs -p | xargs --no-run-if-empty kill' EXIT
+    for job in $jobs; do run_job "$job"; done
     python3 scripts/skips.py ${SCRIMP_STRICT_SKIPS:+--strict} $tests_log || status=$?
     report_step "$([ $status = 0 ] && echo 'all tests passed' || echo 'some tests FAILED')"
     return $status
@@ -120,78 +125,75 @@ report_step() {
     printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
-# run_scope PRESET PURPOSES EXCLUDED INCLUDED TARGET: builds TARGET of PRESET, and runs the tests whose
-# labels match INCLUDED, if that is given, and not EXCLUDED. A failed test sets `status` of run_tests.
-run_scope() {
-    local preset=$1 excluded=$3 included=(${4:+-L "$4"}) target=$5 installation compilation
-    report_step 'step 1 of 4: building the product'
-    setup unit
-    # What the tests run against arrives while the product is built: apt leaves a core free.
-    # shellcheck disable=SC2086  # Several words.
-    setup $2 &
-    installation=$!
-    configure_tests
-    build release "${programs[@]}" || status=$?
-    wait $installation
-    [ "$status" = 0 ] || return "$status"
-    # Other suites also need the libraries, and the program that prints the dashboard's situations.
-    [ "$preset" = release ] || build release all admin_test
-    [ "$scope" != all ] || build_for_long_tests
-    # ctest reads the list of tests from the build folder, so regenerate it if CMakeLists.txt changed.
-    build "$preset" build.ninja
-    : >$tests_log
-    [ "$(count_tests -LE "$excluded")" != 0 ] || refuse "no test matches; --all has more of them"
+# run_job JOB: installs and builds what the job's suites need, and runs them. A failed suite sets
+# `status` of run_tests, and a failed build ends the script.
+run_job() {
+    local job=$1 names needs builder log=build/$test_build/background.log
+    report_step "job $job, step 1 of 4: building the product"
+    setup unit "$test_build"
+    build "$test_build" build.ninja >/dev/null # This registers changes of the table with ctest.
+    mapfile -t names < <(selected_names)
+    [ ${#names[@]} -gt 0 ] || refuse "no test matches; --all searches the nightly parts too"
+    needs=$(suites needs "${names[@]}")
+    prepare_job
 
-    # The end-to-end tests mostly wait, so the other tests are compiled meanwhile.
-    report_step 'step 2 of 4: running the end-to-end tests'
-    { renice --priority 19 --pid $BASHPID && build "$preset" "$target"; } >"build/$preset/build.log" 2>&1 &
-    compilation=$!
-    run_ctest -L program -LE "$excluded" || status=$?
-    report_step 'step 3 of 4: building the remaining tests'
-    tail --lines 1 --follow --pid $compilation "build/$preset/build.log" | grep --line-buffered '^\[' || true
-    if ! wait $compilation; then
-        grep -v '^\[' "build/$preset/build.log" >&2
-        return 1
+    # The end-to-end suites mostly wait, so the remaining programs are compiled meanwhile. A nightly part
+    # may measure times, and waits for the compiler first.
+    # shellcheck disable=SC2046  # These are lists of words.
+    scripts/idle.sh scripts/prebuild.sh "$test_build" "$(needed program | paste -sd ' ')" $(needed release) \
+        >"$log" 2>&1 &
+    builder=$!
+    if [[ $job =~ [0-9] ]]; then follow_build "$builder" "$log"; fi
+    report_step "job $job, step 2 of 4: running the end-to-end tests"
+    run_ctest -L early
+    report_step "job $job, step 3 of 4: building the remaining tests"
+    if [[ ! $job =~ [0-9] ]]; then follow_build "$builder" "$log"; fi
+    report_step "job $job, step 4 of 4: running the remaining tests"
+    run_ctest -LE early
+}
+
+# Installs the job's packages, and builds everything that its early suites need. The main job tests the
+# same build as the demo. Whole other jobs test the optimized build, which is what users install.
+prepare_job() {
+    local daemon=$test_build installer
+    if is_needed optimized || [[ $job != main && $job != *'|'* ]]; then daemon=release; fi
+    if is_needed daemon; then setup "$daemon"; fi
+    # apt leaves one CPU idle, so it runs beside the compiler.
+    install_for_job &
+    installer=$!
+    if is_needed daemon; then build_daemon "$daemon"; fi
+    wait $installer
+    build_other_needs
+}
+
+install_for_job() {
+    local files
+    mapfile -t files < <(needed file)
+    if [ "$job" = main ]; then
+        setup main-test
+    else
+        setup test
+        setup_suite "${files[@]}"
     fi
-    report_step 'step 4 of 4: running the remaining tests'
-    run_ctest -LE "program|$excluded" || status=$?
 }
 
-build_for_long_tests() {
-    build storm orders_year
-    fetch_docker
-    fetch_kernel
-    fetch_server_image
-    fetch_traefik
-    build arm64 "${programs[@]}" wire_test swim_test text_test
-    PYTHONPATH=tests/e2e python3 -B -c 'from harness.released import build_releases as build; build()'
+# follow_build PID LOG: shows the progress of a build in the background, and fails if the build does.
+follow_build() {
+    tail --lines 1 --follow --pid "$1" "$2" | grep --line-buffered '^\[' || true
+    wait "$1" && return
+    grep -v '^\[' "$2" >&2
+    return 1
 }
 
-# These two take the preset and further options from run_scope and run_tests.
-count_tests() {
-    ctest --test-dir "build/$preset" --show-only "${included[@]}" "$@" "${options[@]}" |
-        sed -n 's/^Total Tests: //p'
+# These two take the job and the user's options from run_job and run_tests.
+selected_names() {
+    ctest --test-dir "build/$test_build" --show-only -L "^job-($job)$" "$@" "${options[@]}" 2>&1 |
+        sed -n 's/^ *Test *#[0-9]*: //p'
 }
 
 run_ctest() {
-    local status=0
-    [ "$(count_tests "$@")" -gt 0 ] || return 0
-    ctest --test-dir "build/$preset" --parallel $parallel_tests --output-on-failure \
-        "${included[@]}" "$@" "${options[@]}" || status=$?
-    cat "build/$preset/Testing/Temporary/LastTest.log" >>$tests_log || status=$?
-    return $status
-}
-
-# run_lint [--all]
-run_lint() {
-    [ "${1:---all}" = --all ] || refuse "there is no option '$1'; --all is"
-    setup lint
-    python3 -B tests/house/lint_test.py --verbose
-    if command -v actionlint >/dev/null; then
-        actionlint
-    else
-        echo "./dev: the GitHub workflows were not checked; install actionlint, which Debian lacks" >&2
-    fi
-    [ $# -gt 0 ] || return 0
-    git ls-files 'src/*.cc' 'sim/*.cc' | xargs -P "$(build_jobs)" -n 4 clang-tidy-19 --quiet -p build/lint
+    [ -n "$(selected_names "$@")" ] || return 0
+    ctest --test-dir "build/$test_build" --parallel $parallel_tests --output-on-failure \
+        -L "^job-($job)$" "$@" "${options[@]}" || status=$?
+    cat "build/$test_build/Testing/Temporary/LastTest.log" >>$tests_log
 }

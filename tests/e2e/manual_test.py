@@ -157,12 +157,10 @@ class Dev:
 
     recorded = ("scripts/fresh.sh", "packaging/build", "packaging/image", "tests/fuzz/run.sh",
                 ".ci/run", "build/storm/scrimplb-sim", "build/storm-clang/scrimplb-sim",
-                "build/storm/rollout_bench", "build/release/scrimplb-reference", "bin/python3",
-                "bin/ctest", "bin/git", "bin/xargs", "build/dev/Testing/Temporary/LastTest.log",
-                "build/release/Testing/Temporary/LastTest.log", "packaging/release")
-    steps = ("setup", "setup_suite", "build", "build_jobs", "configure", "cpp_sources", "env",
-             "run_shards", "install_missing", "as_root", "fetch_docker", "fetch_kernel", "gcovr",
-             "configure_tests", "fetch_traefik", "fetch_server_image")
+                "build/storm/rollout_bench", "build/quick/scrimplb-reference", "bin/python3",
+                "bin/git", "bin/xargs", "packaging/release")
+    steps = ("setup", "setup_suite", "build", "configure", "cpp_sources", "env", "run_shards",
+             "install_missing", "as_root", "gcovr", "run_job")
 
     def __init__(self, folder):
         self._folder = pathlib.Path(folder)
@@ -173,11 +171,12 @@ class Dev:
             path.write_text(f'#!/bin/sh\necho "{name} $*" >>{folder}/calls\n')
             path.chmod(0o755)
         (self._folder / "build/coverage").mkdir()
-        for name in ("setup.sh", "build.sh"):
-            (self._folder / "scripts" / name).write_text("")
-        (self._folder / "scripts/test.sh").write_text(
-            f". {shlex.quote(ROOT)}/scripts/test.sh\ncount_tests() {{ echo 1; }}\n" +
-            "".join(f"{step}() {{ :; }}\n" for step in self.steps))
+        for name in ("setup.sh", "build.sh", "unit.sh", "test.sh", "lint.sh"):
+            (self._folder / "scripts" / name).write_text(
+                f". {shlex.quote(ROOT)}/scripts/{name}\n" +
+                "".join(f"{step}() {{ :; }}\n" for step in self.steps) +
+                f'suites() {{ {shlex.join([sys.executable, "-B", f"{ROOT}/scripts/suites.py"])}'
+                ' "$@"; }\n')
         for name in ("tests/e2e", "src", "sim"):
             (self._folder / name).symlink_to(os.path.join(ROOT, name))
 
@@ -318,7 +317,8 @@ class Commands(unittest.TestCase):
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))
         wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing",
-                 "unit nothing", "e2e life --half", "package --arch mips", "lint --none",
+                 "test --part 0", "unit nothing",
+                 "e2e life --half", "package --arch mips", "lint --none",
                  "release --arch mips", "release --url example.com", "release --sign")
         self.assertTrue(all(dev.complaints([["./dev", *words.split()] for words in wrong])))
         self.assert_known("./dev", [(page, words) for page, text in TEXTS.items()

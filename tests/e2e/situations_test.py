@@ -16,7 +16,7 @@ from harness import axe
 from harness.browser import DRIVER, Browser
 from harness.process import ROOT
 
-TEST = os.path.join(ROOT, "build", "release", "admin_test")
+TEST = os.environ.get("SCRIMP_ADMIN_TEST", os.path.join(ROOT, "build", "quick", "admin_test"))
 NOW = "Mon, 23 Nov 2026 18:12:31 GMT"
 """The time of all situations."""
 DESK, PHONE = (1280, 800), (390, 844)

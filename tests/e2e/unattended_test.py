@@ -28,6 +28,7 @@ from harness.unattended.world import BLOG, CHAT, SHOP, SITES, WIKI, World
 
 SEED = int(os.environ.get("SCRIMP_SEED", 1))
 ALL_FAULTS = FAULTS | LONG_FAULTS | SCRIPTED_FAULTS
+PLANNED = list(ALL_FAULTS if WHOLE else FAULTS)
 FULL_SECONDS = 30 * 60
 FIRST_QUIET_SECONDS = 65
 """This outlasts the watchdog, `agent-grace`, the check for drift and the helper's idle minute."""
@@ -65,13 +66,12 @@ class Unattended(BootedCase):
     def run_schedule(self) -> None:
         faults_end = time.monotonic() + FULL_SECONDS - LAST_QUIET_SECONDS
         self.stay_quiet(FIRST_QUIET_SECONDS)
-        names = list(ALL_FAULTS if WHOLE else FAULTS)
-        for name in self.scene.chance.sample(names, len(names)):
+        for name in self.scene.chance.sample(PLANNED, len(PLANNED)):
             self.cause(name)
         self.assertTrue(self.scene.world.alerts(), "no outage caused a notification")
         if WHOLE:
             while time.monotonic() < faults_end:
-                self.cause(self.scene.chance.choice(names))
+                self.cause(self.scene.chance.choice(PLANNED))
             self.stay_quiet(LAST_QUIET_SECONDS)
 
     def cause(self, name: str) -> None:

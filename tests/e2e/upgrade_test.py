@@ -12,7 +12,7 @@ import unittest
 from harness import login
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
-from harness.released import (RELEASE_0_2, RELEASE_0_3, RELEASES, build_releases, install,
+from harness.released import (LATEST_RELEASE, RELEASE_0_2, RELEASE_0_3, RELEASES, install,
                               released_program)
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
@@ -25,7 +25,6 @@ BACKENDS = ("b1", "b2", "b3", "b4")
 
 def setUpModule():
     network_for_module().hand_connections_on()
-    build_releases()
 
 
 class Upgrade(TrafficCase):
@@ -163,8 +162,12 @@ class UpgradeOfTheFourthRelease(Upgrade):
     release = RELEASE_0_2
 
 
-class UpgradeOfTheLatestRelease(Upgrade):
+class UpgradeOfTheFifthRelease(Upgrade):
     release = RELEASE_0_3
+
+
+class UpgradeOfTheLatestRelease(Upgrade):
+    release = LATEST_RELEASE
 
 
 if __name__ == "__main__":

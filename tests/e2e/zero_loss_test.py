@@ -6,7 +6,7 @@ requests that may be repeated: none. Others: those in flight to a host that died
 
 Prints a table. SCRIMP_ENGINE names the proxy; what it does not promise is counted apart (loss.py).
 SCRIMP_RATE says how many requests a second, SCRIMP_SHARE how many hundredths of the events, SCRIMP_ROWS
-(with commas) which rows. In ctest it is small, and has a few rows only.
+(with commas) which rows. Without --full it is small, and has only three rows.
 """
 
 import base64
@@ -25,8 +25,14 @@ from harness.wait import wait_until
 
 SHARE = size("SHARE", small=2, whole=100)
 
-SMALL = "joins,graceful leaves,SIGKILLs"
-"""Rows of ctest, which has seconds for this."""
+EVENTS = {"nothing": "nothing", "joins": "joins", "graceful leaves": "leaves",
+          "metadata changes": "changes", "SIGKILLs": "kills", "vanished hosts": "vanished",
+          "certificate renewals": "renewals", "daemon restarts": "restarts",
+          "daemon SIGKILLs": "daemon_kills", "gossip key rotation": "rotation"}
+"""The rows of the table, each with the method that causes its events."""
+
+PLANNED = os.environ.get(
+    "SCRIMP_ROWS", ",".join(EVENTS) if WHOLE else "joins,graceful leaves,SIGKILLs").split(",")
 
 STANDING = size("STANDING", small=5, whole=25)
 """Backends that stay: more than die, or the balancer would doubt its own eyes and keep all
@@ -67,16 +73,9 @@ class ZeroLoss(TrafficCase):
         self.start_all(self.standing)
 
     def test_no_request_is_lost_whatever_happens(self):
-        rows = {"nothing": self.nothing, "joins": self.joins, "graceful leaves": self.leaves,
-                "metadata changes": self.changes, "SIGKILLs": self.kills,
-                "vanished hosts": self.vanished, "certificate renewals": self.renewals,
-                "daemon restarts": self.restarts, "daemon SIGKILLs": self.daemon_kills,
-                "gossip key rotation": self.rotation}
-        chosen = os.environ.get("SCRIMP_ROWS", ",".join(rows) if WHOLE else SMALL).split(",")
         try:
-            for event, play in rows.items():
-                if event in chosen:
-                    play(event)
+            for event in PLANNED:
+                getattr(self, EVENTS[event])(event)
         finally:
             self.print_rows()
         self.assert_nothing_lost()

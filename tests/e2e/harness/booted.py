@@ -232,9 +232,8 @@ class BootedCase(unittest.TestCase):
         cls.image = debian_image()
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-booted-"))
         enter_namespace(cls.folder)
-        cls.packages = pathlib.Path(os.environ.get("SCRIMP_PACKAGES", cls.folder / "packages"))
-        if "SCRIMP_PACKAGES" not in os.environ:
-            build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.packages)
+        cls.packages = cls.folder / "packages"
+        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.packages)
 
     def setUp(self) -> None:
         self.enterContext(in_network())

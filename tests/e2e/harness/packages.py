@@ -12,6 +12,10 @@ from .root import Root, base, enter_namespace, run
 
 
 def build_packages(source, programs, folder):
+    """This tree's packages are copied from SCRIMP_PACKAGES, where ./dev has built them once."""
+    if source == ROOT and (built := os.environ.get("SCRIMP_PACKAGES")):
+        shutil.copytree(built, folder, ignore=shutil.ignore_patterns("tree"), dirs_exist_ok=True)
+        return
     run(f"{source}/packaging/build", programs, folder)
 
 
@@ -34,7 +38,8 @@ class PackageCase(unittest.TestCase):
     @classmethod
     def debs_for(cls, proxy):
         """Those of a balancer with this proxy."""
-        return sorted([*cls.built.glob(f"scrimplb-{proxy}_*.deb"), *cls.built.glob("scrimplb_*.deb")])
+        return sorted([*cls.built.glob(f"scrimplb-{proxy}_*.deb"),
+                       *cls.built.glob("scrimplb_*.deb")])
 
     @classmethod
     def new_root(cls, network=None):

@@ -4,6 +4,7 @@ import fcntl
 import os
 import pathlib
 import shutil
+import sys
 
 from .process import ROOT, run
 
@@ -11,6 +12,8 @@ RELEASES = ("827065c", "7621034", "e4facd10")
 """These are version 0.1.0, and stand for old nodes in many tests."""
 RELEASE_0_2 = "7391f01e"
 RELEASE_0_3 = "e421096a"
+LATEST_RELEASE = "763afd76"
+"""CI builds this release in every run, so it is compiled without optimization."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
@@ -40,16 +43,23 @@ def build_once(commit, programs, tree):
             shutil.rmtree(tree)
         tree.mkdir()
         run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, str(tree), cwd=ROOT)
-        run("cmake", "--preset", "release", cwd=tree)
-    run("cmake", "--build", str(folder), "--target", *programs, seconds=BUILD_SECONDS)
+        options = quick_options(tree) if commit == LATEST_RELEASE else []
+        run("cmake", "--preset", "release", *options, cwd=tree)
+    run("cmake", "--build", str(folder), "--parallel", str(len(os.sched_getaffinity(0))),
+        "--target", *programs, seconds=BUILD_SECONDS)
     for marker in markers:
         marker.touch()
     return folder
 
 
-def build_releases():
-    for commit in (*RELEASES, RELEASE_0_2, RELEASE_0_3):
-        released_program(commit)
+def quick_options(tree):
+    """Returns CMake's options for a quick build. Version 0.4 has no such build, so its tree
+    receives our precompiled headers."""
+    for name in ("precompiled.cmake", "quick.h"):
+        shutil.copy(pathlib.Path(ROOT, "cmake", name), tree / "cmake")
+    return ["-DCMAKE_CXX_COMPILER=clang++-19", "-DSCRIMP_QUICK=ON", "-DSCRIMP_RELEASE=OFF",
+            "-DCMAKE_CXX_FLAGS_RELEASE=-O0 -ffunction-sections -DFMT_CONSTEVAL=",
+            "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--gc-sections -fuse-ld=mold"]
 
 
 def install(program, folder):
@@ -61,3 +71,8 @@ def install(program, folder):
         shutil.copy(os.path.join(os.path.dirname(program), name), place + ".new")
         os.replace(place + ".new", place)
     return os.path.join(folder, "scrimplb")
+
+
+if __name__ == "__main__":
+    for release in sys.argv[1:]:
+        released_program(release)

@@ -1,12 +1,11 @@
-"""How much of a thing a test does. `./dev e2e NAME --full` measures what the project promises; else
-the same test runs small, or is left out, because ctest has minutes for everything."""
+"""The size of a test. By default a suite runs small and asserts no times, because other suites share
+the machine. Its full form runs alone, and measures what the manual promises."""
 
 import os
 import unittest
 
 WHOLE = os.environ.get("SCRIMP_WHOLE") == "1"
-"""Set by ./dev e2e NAME --full. Only then are goals of time asserted: in ctest, others share the
-machine."""
+"""True in the full form, which `./dev e2e NAME --full` and the nightly parts run."""
 
 slow = unittest.skipUnless(WHOLE or os.environ.get("SCRIMP_ALL") == "1",
                            "only ./dev test --all has time for it")

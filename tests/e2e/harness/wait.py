@@ -1,6 +1,5 @@
 """Polling until something holds: the only way this suite waits for the daemon."""
 
-import os
 import sys
 import threading
 import time
@@ -11,16 +10,11 @@ class NotInTime(AssertionError):
     """What was waited for did not come; says what, for how long, and what was there instead."""
 
 
-def _slowdown() -> float:
-    """Returns how many processes compete for each CPU, from 1 to 4."""
-    return min(max(os.getloadavg()[0] / len(os.sched_getaffinity(0)), 1), 4)
-
-
 def wait_until(probe, seconds, what, every=0.01):
     """Calls probe() until it returns something true, and returns that.
 
-    `seconds` bounds liveness only: make it generous, a test that passes takes no longer for it.
-    It is extended while the machine is overloaded. An OSError in probe() counts as "not yet".
+    `seconds` only bounds a hang, and is never extended. A passing test does not wait that long.
+    An OSError in probe() counts as "not yet".
     """
     began = time.monotonic()
     last = None
@@ -31,7 +25,7 @@ def wait_until(probe, seconds, what, every=0.01):
                 return last
         except OSError as error:
             last = error
-        if time.monotonic() - began >= seconds * _slowdown():
+        if time.monotonic() - began >= seconds:
             raise NotInTime(f"{what}: not within {seconds:g} s (last: {last!r})")
         time.sleep(every)
 
