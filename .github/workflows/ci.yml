@@ -1,43 +1,82 @@
 name: CI
 
 on:
+  # Other branches are tested through their pull requests, so that no commit is tested twice.
   push:
+    branches: [main]
+    tags: ['v*']
   pull_request:
   schedule:
     - cron: '17 2 * * *'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 90 }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         debian: [12, 13]
     container:
       image: debian:${{ matrix.debian }}
-      # The tests make network namespaces and mount file systems.
+      # The tests create network namespaces and mount file systems.
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # The test of upgrades builds a released commit.
-      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      # A shared runner is too unsteady for the demo's goals of time.
-      - run: ./dev demo --once --allowance 100
-      - run: .ci/run
-      # The AWS suites take OpenTofu and moto from conda-forge.
-      - if: github.event_name == 'schedule'
-        uses: mamba-org/setup-micromamba@v2
+          fetch-depth: 0 # The upgrade tests build released commits.
+      - uses: ./.github/actions/prepare
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      - if: github.event_name == 'schedule'
-        run: ./dev test --all
+          cache: ci-${{ matrix.debian }}
+          fallback: ci-${{ matrix.debian }}
+      - run: ./dev demo --once
+      - run: .ci/run
+
+  parts:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      numbers: ${{ steps.table.outputs.numbers }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: table
+        run: echo "numbers=[$(python3 scripts/suites.py parts | paste -sd ,)]" >>"$GITHUB_OUTPUT"
+
+  # Each part has a runner to itself, so the full forms measure their times undisturbed.
+  nightly:
+    needs: parts
+    runs-on: ubuntu-24.04
+    timeout-minutes: 70 # The suites have 40 minutes. The rest is for a build without a cache.
+    strategy:
+      fail-fast: false
+      matrix:
+        debian: [12, 13]
+        part: ${{ fromJSON(needs.parts.outputs.numbers) }}
+    container:
+      image: debian:${{ matrix.debian }}
+      options: --privileged --init
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+        with:
+          cache: part-${{ matrix.part }}-${{ matrix.debian }}
+          fallback: ci-${{ matrix.debian }}
+      - run: ./dev test --part ${{ matrix.part }}
+        env:
+          SCRIMP_STRICT_SKIPS: 1
 
   release:
     if: github.ref_type == 'tag' && startsWith(github.ref_name, 'v')

@@ -172,6 +172,12 @@ class NewFiles(unittest.TestCase):
     def test_shell_scripts_pass_shellcheck(self):
         self.passes(new_files(".sh"), tool("shellcheck"), "--external-sources")
 
+    def test_workflows_pass_actionlint(self):
+        self.passes(sorted(ROOT.glob(".github/workflows/*.yml")), tool("actionlint"))
+        with self.assertRaisesRegex(AssertionError, "runs-on"):
+            self.passes([self.sample("bad.yml", "on: push\njobs: {a: {steps: [run: ls]}}\n")],
+                        tool("actionlint"))
+
     def sample(self, name, text):
         (ROOT / "build").mkdir(exist_ok=True)
         folder = self.enterContext(tempfile.TemporaryDirectory(dir=ROOT / "build"))
@@ -202,7 +208,7 @@ class NewFiles(unittest.TestCase):
         checked = [name for name in new_files(".cc", ".h") if not name.startswith(apart)]
         tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DSCRIMP_TESTS=ON",
-                        "-DSCRIMP_WARNINGS=ON", "-DSCRIMP_UNITY=OFF", "-DSCRIMP_BATCHES=OFF",
+                        "-DSCRIMP_WARNINGS=ON", "-DSCRIMP_UNITY=OFF",
                         "-DSCRIMP_PRECOMPILE=OFF"], capture_output=True, check=True)
         sources = batches([name for name in checked if name not in tests], BUILD / "sources")
         with concurrent.futures.ThreadPoolExecutor(2) as pool:
