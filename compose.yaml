@@ -1,7 +1,7 @@
 # A balancer on ports 80 and 443. See docs/docker.md.
 services:
   scrimplb:
-    image: scrimplb:0.4.0-full
+    image: scrimplb:0.5.0-full
     build: .
     command: balancer
     # nginx sees the visitors' real addresses, and reaches every container and localhost.

@@ -2,7 +2,7 @@
 # See docs/docker.md.
 services:
   scrimplb:
-    image: scrimplb:0.4.0-full
+    image: scrimplb:0.5.0-full
     build: ../..
     command: balancer
     hostname: balancer
