@@ -1,3 +1,11 @@
+# Compiles text files into the programs.
+
+# scrimp_add_text(TARGET SOURCE): the source has a longer string than the standard guarantees to work.
+function(scrimp_add_text target source)
+    target_sources(${target} PRIVATE ${source})
+    set_source_files_properties(${source} PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
+endfunction()
+
 # scrimp_embed(LAYER NAME FILE): compiles the text of FILE into the layer's library, as the
 # std::string_view NAME in the layer's namespace. A header must declare it as extern.
 function(scrimp_embed layer name file)
@@ -12,11 +20,11 @@ extern const std::string_view @name@;
 const std::string_view @name@ = R"embedded(@text@)embedded";
 }
 ]])
-    target_sources(scrimp_${layer} PRIVATE ${source})
+    scrimp_add_text(scrimp_${layer} ${source})
 endfunction()
 
-# scrimp_page(TARGET NAME SCRIPTS...): src/admin/NAME/page.html with style.css and the scripts, in this
-# order, is compiled into TARGET as one document, as it stands. cmake/page.cmake joins them.
+# scrimp_page(TARGET NAME SCRIPT…): joins src/admin/NAME/page.html, style.css and the scripts into one
+# document, and compiles it into TARGET.
 function(scrimp_page target name)
     set(folder ${PROJECT_SOURCE_DIR}/src/admin/${name})
     list(TRANSFORM ARGN PREPEND ${folder}/)
@@ -27,5 +35,5 @@ function(scrimp_page target name)
         COMMAND ${CMAKE_COMMAND} -P ${PROJECT_SOURCE_DIR}/cmake/page.cmake ${joined} ${parts}
         DEPENDS ${parts} ${PROJECT_SOURCE_DIR}/cmake/page.cmake
         COMMENT "Joining the page ${name}" VERBATIM)
-    target_sources(${target} PRIVATE ${joined})
+    scrimp_add_text(${target} ${joined})
 endfunction()

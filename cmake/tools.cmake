@@ -3,6 +3,9 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
 
+# A static library does not have to wait for the libraries that it links.
+set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
+
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     # Without these settings, ccache does not cache sources that use precompiled headers.

@@ -17,7 +17,7 @@ TEST(LastWords, tell_of_a_failed_assertion_how_to_meet_it_again) {
             const RunningScenario ended("a run that has ended");
         }
         const RunningScenario run("./dev sim storm --first-seed 7 --seeds 1");
-        SCRIMP_ASSERT(!"planted");
+        SCRIMP_ASSERT(false && "planted");
     };
     EXPECT_DEATH(fail(), "planted.*\n  replay: ./dev sim storm --first-seed 7 --seeds 1\n$");
 }

@@ -141,7 +141,4 @@ std::string difference(const Deeds& go, const Deeds& ours) {
     return found + difference("members", a, b);
 }
 
-/// Differences shown of a run: more of them are seldom news.
-constexpr int shown_max = 10;
-
 }  // namespace scrimp::differential
