@@ -22,7 +22,6 @@ option(SCRIMP_INSTALL "Build the libraries and install what is built" ${installe
 option(SCRIMP_WARNINGS "Turn on the warnings of the compiler, as errors" OFF)
 option(SCRIMP_QUICK "Compile as quickly as possible, without optimization (clang)" OFF)
 option(SCRIMP_SANITIZE "Compile with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
-option(SCRIMP_LOW_MEMORY "Make g++ use less memory and more time" OFF)
 option(SCRIMP_BENCH "Build the simulator and the benchmarks" OFF)
 option(SCRIMP_FUZZ "Build the fuzz targets with libFuzzer (clang)" OFF)
 

@@ -7,7 +7,7 @@
 option(SCRIMP_UNITY "Compile several sources as one" ON)
 
 # scrimp_batch_bytes(OUT SOURCE): the size limit for the batch that begins with SOURCE. The compiler's
-# memory grows with the batch. These limits keep clang below 700 MB, and let g++ build a release in 800 MB.
+# memory grows with the batch. These limits keep clang below 700 MB.
 function(scrimp_batch_bytes out source)
     set(bytes 140000)
     # Tests expand macros, and the layers with Boost.Asio instantiate many templates.

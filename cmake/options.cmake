@@ -46,6 +46,12 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # libstdc++ 12 deprecates a function that its own stable_sort uses, and joined sources shadow each
     # other's private names.
     target_compile_options(scrimp_options INTERFACE -Wno-deprecated-declarations -Wno-shadow)
+    # lld is several times faster than the default linker, and merges identical functions.
+    include(CheckLinkerFlag)
+    check_linker_flag(CXX -fuse-ld=lld SCRIMP_HAS_LLD)
+    if(SCRIMP_HAS_LLD AND PROJECT_IS_TOP_LEVEL)
+        add_link_options(-fuse-ld=lld $<$<BOOL:${SCRIMP_RELEASE}>:-Wl,--icf=safe>)
+    endif()
 endif()
 
 if(SCRIMP_QUICK)

@@ -1,24 +1,32 @@
 # Precompiles the headers that most sources include.
 #
 # There are five sets of headers: plain, small (the same, optimized for size), asio, plain_test and
-# asio_test. They contain only the headers of other projects, because g++ gains nothing from ours.
+# asio_test. With clang, they also contain our most widely used headers and their templates. g++ gains
+# nothing from that.
 #
-# The quick build has two sets, quick.h and quick_test.h, which also contain our most widely used
-# headers. clang compiles their inline functions and templates once, instead of in every batch.
+# The quick build uses only the two asio sets. It compiles their inline functions and templates into one
+# object, instead of into every batch.
 
 option(SCRIMP_PRECOMPILE "Precompile common headers" ${own})
 
 set(plain_headers <algorithm> <array> <charconv> <chrono> <deque> <filesystem> <fstream> <functional>
     <map> <memory> <optional> <set> <span> <sstream> <string> <string_view> <utility> <variant>
     <vector> <nlohmann/json.hpp> <tl/expected.hpp>)
-set(asio_headers ${plain_headers} <thread> <boost/asio/buffer.hpp> <boost/asio/io_context.hpp>
-    <boost/asio/ip/tcp.hpp> <boost/asio/ip/udp.hpp> <boost/asio/posix/stream_descriptor.hpp>
-    <boost/asio/post.hpp> <boost/asio/steady_timer.hpp>)
+set(test_headers <gtest/gtest.h>)
+set(io_headers <thread> <boost/asio/buffer.hpp> <boost/asio/io_context.hpp> <boost/asio/ip/tcp.hpp>
+    <boost/asio/ip/udp.hpp> <boost/asio/posix/stream_descriptor.hpp> <boost/asio/post.hpp>
+    <boost/asio/steady_timer.hpp>)
+set(optimize_for_size -Os)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    list(APPEND plain_headers ${CMAKE_CURRENT_LIST_DIR}/precompiled.h)
+    list(APPEND test_headers ${CMAKE_CURRENT_LIST_DIR}/precompiled_test.h)
+    list(APPEND io_headers <runtime/host/log.h> <runtime/loop/timer.h>)
+    set(optimize_for_size -Oz)
+endif()
 set(small_headers ${plain_headers})
-set(plain_test_headers ${plain_headers} <gtest/gtest.h>)
-set(asio_test_headers ${asio_headers} <gtest/gtest.h>)
-set(quick_headers ${asio_headers} ${CMAKE_CURRENT_LIST_DIR}/quick.h)
-set(quick_test_headers ${quick_headers} ${CMAKE_CURRENT_LIST_DIR}/quick_test.h)
+set(asio_headers ${plain_headers} ${io_headers})
+set(plain_test_headers ${plain_headers} ${test_headers})
+set(asio_test_headers ${asio_headers} ${test_headers})
 
 # scrimp_optimize(TARGET SET): a source must be optimized like its precompiled headers. Tests are never
 # optimized, because each line runs only once.
@@ -28,7 +36,7 @@ function(scrimp_optimize target set)
         # Otherwise the headers would be compiled with -fPIC, and the program with -fPIE.
         set_target_properties(${target} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
     elseif(SCRIMP_RELEASE AND NOT set STREQUAL "plain")
-        target_compile_options(${target} PRIVATE -Os)
+        target_compile_options(${target} PRIVATE ${optimize_for_size})
     endif()
 endfunction()
 
@@ -39,7 +47,7 @@ function(scrimp_header_library set)
     file(CONFIGURE OUTPUT ${empty} CONTENT "")
     add_library(${library} STATIC EXCLUDE_FROM_ALL ${empty})
     target_link_libraries(${library} PRIVATE scrimp_options tl::expected nlohmann_json::nlohmann_json)
-    if(set MATCHES "^(asio|quick)")
+    if(set MATCHES "^asio")
         target_link_libraries(${library} PRIVATE Boost::headers Threads::Threads)
     endif()
     if(set MATCHES "_test$")
@@ -60,7 +68,7 @@ endfunction()
 # scrimp_precompiled(TARGET SET): each source of the target begins with the headers of the set.
 function(scrimp_precompiled target set)
     if(SCRIMP_QUICK)
-        string(REGEX REPLACE "plain|small|asio" quick set ${set})
+        string(REPLACE plain asio set ${set})
     endif()
     scrimp_optimize(${target} ${set})
     if(NOT SCRIMP_PRECOMPILE)

@@ -15,17 +15,6 @@ if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
 endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    # g++ collects garbage when its heap has reached this size in kB, and has grown by this percentage.
-    # The settings do not affect its output.
-    if(SCRIMP_LOW_MEMORY)
-        add_compile_options(--param=ggc-min-heapsize=131072 --param=ggc-min-expand=15)
-    else()
-        add_compile_options(--param=ggc-min-heapsize=393216)
-    endif()
-endif()
-
-# mold links the large unoptimized programs several times faster than the default linker.
-find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM AND SCRIMP_QUICK)
-    add_link_options(-fuse-ld=mold)
+    # g++ spends a tenth of its time collecting garbage, mostly while its heap is below this size in kB.
+    add_compile_options(--param=ggc-min-heapsize=393216)
 endif()

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # Configures and builds the presets of CMakePresets.json. ./dev sources this file.
 
-# Below this amount of available memory, g++ is told to use less memory and more time.
-gcc_megabytes=1500
-# One compiler process then needs this much memory, as does the quick build.
+# One compiler process needs up to this much memory in the presets quick and release.
 least_megabytes=700
+# The other presets use g++ or sanitizers, and need this much.
+most_megabytes=1500
 
 # Prints the available memory in MB, or the limit of our control group if that is lower.
 available_megabytes() {
@@ -26,11 +26,11 @@ available_megabytes() {
 
 # build_jobs [PRESET]: prints the number of compiler processes, one per CPU if the memory allows.
 build_jobs() {
-    local megabytes jobs each=$gcc_megabytes
-    [ "${1:-}" != quick ] || each=$least_megabytes
+    local megabytes jobs each=$most_megabytes
+    [[ ! ${1:-} =~ ^(quick|release)$ ]] || each=$least_megabytes
     megabytes=$(available_megabytes)
-    if [ "$megabytes" -lt $least_megabytes ]; then
-        echo "./dev: the compiler needs up to $least_megabytes MB of memory, and $megabytes MB are" \
+    if [ "$megabytes" -lt $each ]; then
+        echo "./dev: the compiler needs up to $each MB of memory, and $megabytes MB are" \
             "available. If the build fails, add swap, or build the packages on a larger machine:" \
             "./dev package --arch $(own_architecture)" >&2
     fi
@@ -48,9 +48,8 @@ own_architecture() {
 configure() {
     local output options=()
     [ ! -f "build/$1/build.ninja" ] || return 0
-    [ "$(available_megabytes)" -ge $gcc_megabytes ] || options+=(-DSCRIMP_LOW_MEMORY=ON)
     # Other distributions do not have Debian's name for the compiler.
-    if [[ $1 =~ ^(quick|dev)$ ]] && ! command -v clang++-19 >/dev/null; then
+    if [[ $1 =~ ^(quick|dev|release)$ ]] && ! command -v clang++-19 >/dev/null; then
         options+=("-DCMAKE_CXX_COMPILER=$(command -v clang++ || echo g++)")
     fi
     output=$(cmake --preset "$1" "${options[@]}" 2>&1) && return

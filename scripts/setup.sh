@@ -13,7 +13,8 @@ library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-de
     libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
 build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
-quick_packages=(clang-19 mold libgtest-dev)
+clang_packages=(clang-19 lld-19)
+quick_packages=("${clang_packages[@]}" libgtest-dev)
 sanitizer_packages=("${quick_packages[@]}" libclang-rt-19-dev llvm-19) # llvm-19 names the lines in reports.
 arm64_packages=(g++ g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
 # The unit tests of check-haproxy run the real program, which reads the system's CA bundle.
@@ -78,21 +79,21 @@ setup() {
         case $purpose in
             quick) wanted+=("${quick_packages[@]}") ;;
             dev | fuzz) wanted+=("${sanitizer_packages[@]}") ;;
-            release) wanted+=(g++) ;;
+            release) wanted+=("${clang_packages[@]}") ;;
             gcc) wanted+=(g++ "${unit_packages[@]}") ;;
             coverage) wanted+=(g++ gcovr) ;;
             arm64) wanted+=("${arm64_packages[@]}") ;;
             unit) wanted+=("${unit_packages[@]}") ;;
             demo) wanted+=("${quick_packages[@]}" "${demo_packages[@]}") ;;
             package) wanted+=("${package_packages[@]}") ;;
-            image) wanted+=(g++ "${image_packages[@]}") ;;
+            image) wanted+=("${clang_packages[@]}" "${image_packages[@]}") ;;
             main-test) wanted+=("${main_test_packages[@]}") ;;
             test) wanted+=("${test_packages[@]}") ;;
             ceph) wanted+=("${ceph_packages[@]}") ;;
             aws) wanted+=(mmdebstrap apt-utils) ;;
             bench) wanted+=("${bench_packages[@]}") ;;
             storm) wanted+=("${storm_packages[@]}") ;;
-            storm-clang) wanted+=("${storm_packages[@]}" clang-19) ;;
+            storm-clang) wanted+=("${storm_packages[@]}" "${clang_packages[@]}") ;;
             lint) wanted+=("${lint_packages[@]}" "${go_packages[@]}") ;;
             *)
                 echo "./dev: '$purpose' is neither a preset of CMakePresets.json nor one of demo," \

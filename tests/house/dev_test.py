@@ -21,17 +21,10 @@ class Jobs(unittest.TestCase):
         return shell(f"available_megabytes() {{ echo {megabytes}; }}; build_jobs {preset}")
 
     def test_are_limited_by_processors_and_by_memory(self):
-        for megabytes, preset, jobs in ((64_000, "release", 8), (3_900, "release", 2),
-                                        (1_900, "release", 1), (1_900, "quick", 2),
-                                        (750, "release", 1), (750, "quick", 1)):
+        for megabytes, preset, jobs in ((64_000, "dev", 8), (3_900, "dev", 2), (1_900, "dev", 1),
+                                        (1_900, "quick", 2), (750, "release", 1)):
             done = self.with_memory(megabytes, preset)
             self.assertEqual((done.stdout, done.stderr), (f"{jobs}\n", ""))
-
-    def test_the_compiler_saves_memory_only_on_a_small_machine(self):
-        for megabytes, saves in ((750, True), (4_000, False)):
-            done = shell(f"""available_megabytes() {{ echo {megabytes}; }}
-                cmake() {{ echo "$@"; false; }}; configure unconfigured || true""")
-            self.assertEqual("SCRIMP_LOW_MEMORY=ON" in done.stderr, saves, done.stderr)
 
     def test_too_little_memory_is_reported_with_a_remedy(self):
         done = self.with_memory(400)
@@ -48,7 +41,7 @@ class Packages(unittest.TestCase):
         for script, needed, unneeded in (
                 ("setup unit", "libgtest-dev", "nginx"),
                 ("setup demo", "clang-19", "g++"),
-                ("setup image", "g++", "clang-19"),
+                ("setup image", "clang-19", "g++"),
                 ("setup main-test", "nginx", "caddy"),
                 ("setup test", "chromium", "radosgw"),
                 ("setup_suite tests/e2e/headers_test.py", "nginx", "haproxy"),

@@ -55,11 +55,11 @@ def build_once(commit, programs, tree):
 def quick_options(tree):
     """Returns CMake's options for a quick build. Version 0.4 has no such build, so its tree
     receives our precompiled headers."""
-    for name in ("precompiled.cmake", "quick.h"):
+    for name in ("precompiled.cmake", "precompiled.h"):
         shutil.copy(pathlib.Path(ROOT, "cmake", name), tree / "cmake")
     return ["-DCMAKE_CXX_COMPILER=clang++-19", "-DSCRIMP_QUICK=ON", "-DSCRIMP_RELEASE=OFF",
             "-DCMAKE_CXX_FLAGS_RELEASE=-O0 -ffunction-sections -DFMT_CONSTEVAL=",
-            "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--gc-sections -fuse-ld=mold"]
+            "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--gc-sections -fuse-ld=lld"]
 
 
 def install(program, folder):

@@ -1,6 +1,5 @@
-// The precompiled header of the quick build (see precompiled.cmake). An edit of any header that it
-// includes recompiles everything, so it names only those that a third of the sources include
-// anyway.
+// Our headers that clang precompiles (see precompiled.cmake). An edit of any of them recompiles
+// everything, so this file names only those that a third of the sources include anyway.
 #pragma once
 
 #include <algorithm>
@@ -20,8 +19,6 @@
 #include "base/strings.h"
 #include "problems/problem.h"
 #include "proxy/generator/generator.h"
-#include "runtime/host/log.h"
-#include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
 #include "text/fields.h"
 #include "text/json_writer.h"

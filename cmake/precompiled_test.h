@@ -1,4 +1,4 @@
-// What the tests of the quick build precompile in addition to quick.h.
+// What clang precompiles for the tests, in addition to precompiled.h.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 #include <gtest/gtest.h>
 
-#include "quick.h"
+#include "precompiled.h"
 
 namespace scrimp::precompiled {
 
