@@ -36,21 +36,7 @@ function(scrimp_library target name)
         "$<BUILD_INTERFACE:${NETTLE_LIBRARY};${ZLIB_ARCHIVE}>")
 endfunction()
 
-set(cluster_io scrimp_cluster)
-if(own)
-    # These sources are compiled again with header-only Boost.Asio, as the programs that link the library
-    # use it. A program that mixes both forms would have two copies of Asio's error categories.
-    get_target_property(sources scrimp_cluster SCRIMP_SOURCES)
-    add_library(scrimplb_cluster_objects OBJECT EXCLUDE_FROM_ALL)
-    scrimp_add_sources(scrimplb_cluster_objects ${sources})
-    target_include_directories(scrimplb_cluster_objects PRIVATE ${PROJECT_SOURCE_DIR}/src)
-    target_link_libraries(scrimplb_cluster_objects PRIVATE tl::expected Boost::headers)
-    if(SCRIMP_RELEASE)
-        target_compile_options(scrimplb_cluster_objects PRIVATE ${optimize_for_size})
-    endif()
-    set(cluster_io scrimplb_cluster_objects)
-endif()
-scrimp_library(scrimplb_cluster cluster scrimp_base scrimp_wire scrimp_swim ${cluster_io})
+scrimp_library(scrimplb_cluster cluster scrimp_base scrimp_wire scrimp_swim scrimp_cluster)
 set_target_properties(scrimplb_cluster PROPERTIES OUTPUT_NAME scrimplb-cluster)
 
 if(SCRIMP_WHOLE)
@@ -64,16 +50,6 @@ if(SCRIMP_WHOLE)
         "$<BUILD_INTERFACE:${MBEDX509_LIBRARY};${MBEDCRYPTO_LIBRARY}>")
     # Our headers must be compiled with the same definitions as the library.
     target_compile_definitions(scrimplb_library INTERFACE SPDLOG_FMT_EXTERNAL_HO)
-    if(own)
-        target_compile_definitions(scrimplb_library INTERFACE
-            BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT BOOST_ASIO_SEPARATE_COMPILATION)
-        # These definitions differ between the two libraries, so CMake must reject linking both.
-        foreach(library cluster library)
-            set_target_properties(scrimplb_${library} PROPERTIES
-                INTERFACE_SCRIMPLB_LIBRARY ${library}
-                COMPATIBLE_INTERFACE_STRING SCRIMPLB_LIBRARY)
-        endforeach()
-    endif()
 endif()
 
 if(NOT SCRIMP_INSTALL)

@@ -20,18 +20,13 @@ set(fmt_library fmt::fmt-header-only)
 if(own)
     target_compile_definitions(scrimp_options INTERFACE
         BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_HAS_STD_INVOKE_RESULT)
-    # The quick build compiles Boost.Asio with its precompiled headers instead.
-    if(NOT SCRIMP_QUICK)
-        target_compile_definitions(scrimp_options INTERFACE BOOST_ASIO_SEPARATE_COMPILATION)
-    endif()
     # The functions of these versions come from src/text/format_library.cc, so the linker drops the
     # shared library. That file depends on internals that later versions have changed.
     if(fmt_VERSION VERSION_LESS 11)
         set(fmt_library fmt::fmt)
     endif()
 else()
-    # Boost.Asio and fmt stay header-only, as in the parent project. That project may link our code
-    # into a shared library.
+    # A parent project may link our code into a shared library.
     set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 endif()
 
@@ -71,6 +66,7 @@ if(SCRIMP_SANITIZE)
                         -fno-sanitize-recover=all -fno-omit-frame-pointer)
     # Checking each access with a function call is quicker to compile than checking it inline.
     add_compile_options($<$<CXX_COMPILER_ID:Clang>:-fsanitize-address-outline-instrumentation>)
+    add_compile_definitions(_GLIBCXX_ASSERTIONS)
     add_link_options(-fsanitize=address,undefined)
 endif()
 
@@ -86,7 +82,7 @@ if(SCRIMP_RELEASE)
     endif()
     add_compile_definitions(_FORTIFY_SOURCE=3 _GLIBCXX_ASSERTIONS)
     # Not -static-libgcc: its unwinder needs glibc 2.35, and Amazon Linux 2023 has 2.34.
-    add_link_options(-static-libstdc++ -Wl,--gc-sections -Wl,-z,relro -Wl,-z,now -Wl,-z,noexecstack)
+    add_link_options(-static-libstdc++ -Wl,--gc-sections,--as-needed -Wl,-z,relro,-z,now,-z,noexecstack)
     set(CMAKE_POSITION_INDEPENDENT_CODE ON)
     include(CheckPIESupported)
     check_pie_supported()

@@ -14,7 +14,7 @@ fi
 needs_internet() {
     case ${SCRIMP_WHOLE:-}:$* in
     1:* | *bare_root_test* | *package_test* | *week_test* | *release_systemd_test* | *vite_test* | \
-        *" tunnel_test"*) return ;;
+        *small_build_test* | *" tunnel_test"*) return ;;
     esac
     for word; do
         if grep -qs '^from harness\.booted ' "./${word%%.*}.py"; then return; fi

@@ -177,7 +177,7 @@ class Dev:
                 "".join(f"{step}() {{ :; }}\n" for step in self.steps) +
                 f'suites() {{ {shlex.join([sys.executable, "-B", f"{ROOT}/scripts/suites.py"])}'
                 ' "$@"; }\n')
-        for name in ("tests/e2e", "src", "sim"):
+        for name in ("tests/e2e", "src", "sim", "bench"):
             (self._folder / name).symlink_to(os.path.join(ROOT, name))
 
     def complaints(self, commands):
