@@ -15,7 +15,8 @@ build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
 clang_packages=(clang-19 lld-19)
 quick_packages=("${clang_packages[@]}" libgtest-dev)
-sanitizer_packages=("${quick_packages[@]}" libclang-rt-19-dev llvm-19) # llvm-19 names the lines in reports.
+# llvm-19 adds file names and line numbers to the reports.
+sanitizer_packages=("${quick_packages[@]}" libclang-rt-19-dev llvm-19)
 arm64_packages=(g++ g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:arm64}" libgtest-dev:arm64)
 # The unit tests of check-haproxy run the real program, which reads the system's CA bundle.
 unit_packages=(libgtest-dev haproxy ca-certificates)
@@ -29,7 +30,7 @@ go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-ne
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
 # For README's ./dev test. The load generator is a Go program, and nmap lists the TLS ciphers.
 main_test_packages=("${unit_packages[@]}" "${e2e_packages[@]}" golang-go golang-golang-x-net-dev
-    nmap)
+    gcc nmap)
 # A suite of tests/e2e also needs these packages if its source matches the pattern.
 declare -A suite_packages=(
     ['harness\.(go|mixed|traffic)']="${go_packages[*]}"
@@ -85,7 +86,7 @@ setup() {
             arm64) wanted+=("${arm64_packages[@]}") ;;
             unit) wanted+=("${unit_packages[@]}") ;;
             demo) wanted+=("${quick_packages[@]}" "${demo_packages[@]}") ;;
-            package) wanted+=("${package_packages[@]}") ;;
+            package) wanted+=("${clang_packages[@]}" "${package_packages[@]}") ;;
             image) wanted+=("${clang_packages[@]}" "${image_packages[@]}") ;;
             main-test) wanted+=("${main_test_packages[@]}") ;;
             test) wanted+=("${test_packages[@]}") ;;
@@ -110,7 +111,7 @@ setup() {
 # setup_suite [FILE…]: installs what these suites need, with the proxy that SCRIMP_ENGINE names.
 setup_suite() {
     [ $# -gt 0 ] || return 0
-    local pattern wanted=("${e2e_packages[@]}" "${SCRIMP_ENGINE:-nginx}")
+    local pattern wanted=(g++ "${e2e_packages[@]}" "${SCRIMP_ENGINE:-nginx}")
     for pattern in "${!suite_packages[@]}"; do
         # shellcheck disable=SC2206  # Names of packages.
         if grep -qE "$pattern" "$@"; then wanted+=(${suite_packages[$pattern]}); fi

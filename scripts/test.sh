@@ -152,11 +152,11 @@ run_job() {
     run_ctest -LE early
 }
 
-# Installs the job's packages, and builds everything that its early suites need. The main job tests the
-# same build as the demo. Whole other jobs test the optimized build, which is what users install.
+# Installs the job's packages, and builds everything that its early suites need. The main job and a plain
+# selection test the same build as the demo. The other jobs test the optimized build, which users install.
 prepare_job() {
     local daemon=$test_build installer
-    if is_needed optimized || [[ $job != main && $job != *'|'* ]]; then daemon=release; fi
+    if is_needed optimized || [[ $job != main && $job != 'main|ci' ]]; then daemon=release; fi
     if is_needed daemon; then setup "$daemon"; fi
     # apt leaves one CPU idle, so it runs beside the compiler.
     install_for_job &

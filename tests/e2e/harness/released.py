@@ -19,11 +19,12 @@ BUILD_SECONDS = 3600
 
 
 def released_program(commit, programs=PROGRAMS):
-    """Its path: what SCRIMPLB_OLD says, or else built from the history."""
+    """Returns SCRIMPLB_OLD, or else the path of the program that is built from the history. The
+    builds are kept in the folder SCRIMP_RELEASES, by default build/."""
     if given := os.environ.get("SCRIMPLB_OLD"):
         return os.path.abspath(given)
-    tree = pathlib.Path(ROOT, "build", f"released-{commit}")
-    tree.parent.mkdir(exist_ok=True)
+    tree = pathlib.Path(os.environ.get("SCRIMP_RELEASES", f"{ROOT}/build"), f"released-{commit}")
+    tree.parent.mkdir(parents=True, exist_ok=True)
     # Tests that run in parallel share the tree.
     with open(f"{tree}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
