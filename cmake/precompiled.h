@@ -63,7 +63,7 @@ void use_all_containers() {
 template <class Key>
 void use_sorted(std::vector<Key>& list, std::set<Key>& set, const Key& key) {
     std::ranges::sort(list);
-    (void)(std::ranges::find(list, key) == list.end() || list == std::vector<Key>());
+    (void)(std::ranges::find(list, key) == list.end() || list == std::vector{key});
     set = std::set<Key>(list.begin(), list.end());
     set.insert(key);
     set.insert(Key(key));
@@ -90,9 +90,9 @@ inline void use_templates(Json& json, std::string& text, std::string_view view) 
     json = {{"text", text}, {"view", view}, {"list", Json::array()}, {"flag", true}, {"count", 1}};
     json[text] = std::vector<std::string>();
     json["object"].push_back(Json::object());
-    for (const Json& each : std::as_const(json)) text = each.get<std::string>() + each.dump();
-    for (const auto& [key, value] : json.items()) text = key + value.value("text", text);
-    json.erase(text);
+    for (const Json& each : std::as_const(json)) text = each.get<std::string>();
+    for (const auto& [key, value] : json.items()) text = value.value(key, text);
+    json.erase(text + json.dump());
 
     text = fmt::format("{}{}{}{}", text, view, text.size(), fmt::join(std::vector{text}, ""));
     text = "" + (std::filesystem::path(text) / view).parent_path().string() + "" + text;

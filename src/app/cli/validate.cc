@@ -155,9 +155,10 @@ int validate_applications(const ValidateOptions& options, const std::vector<Text
     const auto node = running_node(options.admin);
     if (!node) return report_error(node.error().message, exit_failed);
     const Result<plan::FileReview> review = check_files_together(files, *node);
-    if (!review)
+    if (!review) {
         return print_findings(options, {.path = findings.path, .mistakes = review.error().message},
                               "");
+    }
     for (const auto* const lines : {&review->warnings, &review->openings, &review->outages}) {
         findings.warnings.insert(findings.warnings.end(), lines->begin(), lines->end());
     }

@@ -1,5 +1,5 @@
-"""The size of a test. By default a suite runs small and asserts no times, because other suites share
-the machine. Its full form runs alone, and measures what the manual promises."""
+"""The size of a test. By default a suite runs small and asserts no times, because other suites
+share the machine. Its full form runs alone, and measures what the manual promises."""
 
 import os
 import unittest
