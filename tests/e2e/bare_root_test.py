@@ -30,7 +30,8 @@ def bring_in(root):
         shutil.copytree(f"{ROOT}/{folder}", root.file(f"{PLACE}/{folder}"))
     built = root.file(f"{PLACE}/build/quick")
     built.mkdir(parents=True)
-    shutil.copy(SCRIMPLB, built)
+    for program in (SCRIMPLB, f"{SCRIMPLB}-fetch"):
+        shutil.copy(program, built)
 
 
 class Demo(unittest.TestCase):
