@@ -94,6 +94,9 @@ run_tests() {
     set -- "${arguments[@]}"
     parts=$(suites parts | paste -sd ' ')
     while [ $# -gt 0 ]; do
+        if [[ $1 =~ ^--(extended|all|part(=.*)?)$ && $jobs != main ]]; then
+            refuse "choose only one of --extended, --all and --part"
+        fi
         case $1 in
             --extended) jobs=ci test_build=dev ;;
             --all) jobs="main ci $parts" test_build=dev ;;

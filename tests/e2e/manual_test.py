@@ -317,7 +317,7 @@ class Commands(unittest.TestCase):
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))
         wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing",
-                 "test --part 0", "unit nothing",
+                 "test --part 0", "test --all --part 1", "unit nothing",
                  "e2e life --half", "package --arch mips", "lint --none",
                  "release --arch mips", "release --url example.com", "release --sign")
         self.assertTrue(all(dev.complaints([["./dev", *words.split()] for words in wrong])))
