@@ -57,8 +57,13 @@ auto until(std::chrono::steady_clock::time_point end, Work work)
     -> std::optional<std::invoke_result_t<Work>> {
     std::packaged_task<std::invoke_result_t<Work>()> task(std::move(work));
     auto outcome = task.get_future();
-    std::thread(std::move(task)).detach();
-    if (outcome.wait_until(end) != std::future_status::ready) return std::nullopt;
+    std::thread thread(std::move(task));
+    if (outcome.wait_until(end) != std::future_status::ready) {
+        thread.detach();
+        return std::nullopt;
+    }
+    // The C library frees the resolver's state when the thread ends, which must precede our exit.
+    thread.join();
     return outcome.get();
 }
 
