@@ -56,6 +56,15 @@ TEST_P(StoredText, of_another_version_is_rendered_again_with_its_access_rules) {
     EXPECT_NE(without_input_note((*again)->text).find("192.0.2.0/24"), std::string::npos);
 }
 
+TEST_P(StoredText, that_uses_the_ca_directory_is_rendered_again_with_the_bundle) {
+    options.uses_ca_directory = true;
+    const std::string stored = text + input_note(table, options);
+    ASSERT_NE(stored, text + note);
+    const auto again = render_if_outdated(generator, stored, options, "");
+    ASSERT_TRUE(again && *again);
+    EXPECT_EQ((*again)->text, text + note);
+}
+
 TEST_P(StoredText, follows_a_setting_that_has_changed) {
     options.tls_profile = TlsProfile::Modern;
     const auto again = render_if_outdated(generator, text + note, options, "");

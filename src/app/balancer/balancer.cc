@@ -457,6 +457,7 @@ void Balancer::handle_certificates() {
 void Balancer::handle_foreign_sites(bool needs_rollout) {
     rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
     rollout_.set_request_capacity(foreign_.request_capacity());
+    rollout_.set_ca_directory(foreign_.ca_directory());
     if (std::exchange(has_new_certificates_, false)) driver_.handle_certificates(keeper_.known());
     restorer_.set_has_certificates(keeper_.is_complete());
     if (registry_.set_foreign_sites(runtime::now(), foreign_.holders())) run_actions();

@@ -28,15 +28,27 @@ void ForeignSiteWatch::read(std::function<void()> then) {
 
 void ForeignSiteWatch::begin_reading() {
     is_reading_ = true;
-    const auto take = [this,
-                       callers = std::exchange(waiting_, {})](const Result<ForeignSites>& found) {
+    struct Reading : ForeignSites {
+        CaDirectoryScan ca_scan;
+    };
+    const auto read_files = [files = files_, previous = ca_scan_]() -> Result<Reading> {
+        auto sites = files.sites();
+        if (!sites) return tl::unexpected(sites.error());
+        Reading reading{*std::move(sites), {}};
+        if (reading.allows_ca_directory)
+            reading.ca_scan = scan_ca_directory(proxy::RenderOptions().backend_ca_path, previous);
+        return reading;
+    };
+    const auto take = [this, callers = std::exchange(waiting_, {})](const Result<Reading>& found) {
         is_fresh_ = true;
         fault_ = found ? "" : found.error().message;
         const bool needs_rollout = found && (!std::ranges::includes(sites_, found->all) ||
-                                             request_capacity_ != found->request_capacity);
+                                             request_capacity_ != found->request_capacity ||
+                                             ca_scan_.directory != found->ca_scan.directory);
         if (found) {
             sites_ = found->all;
             request_capacity_ = found->request_capacity;
+            ca_scan_ = found->ca_scan;
         }
         was_read_(needs_rollout);
         is_fresh_ = false;
@@ -45,7 +57,7 @@ void ForeignSiteWatch::begin_reading() {
         timer_.arm(runtime::now() + between_site_readings);
         if (!waiting_.empty()) begin_reading();
     };
-    thread_.run([files = files_] { return files.sites(); }, take);
+    thread_.run(read_files, take);
 }
 
 ForeignSiteWatch::DomainsOnPorts ForeignSiteWatch::domains_of(const service::RoutingTable& table) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "app/balancer/proxy_files.h"
+#include "app/certificates/ca_directory.h"
 #include "runtime/host/file_thread.h"
 
 namespace scrimp::app {
@@ -19,8 +20,8 @@ namespace scrimp::app {
 /// The loop must not run on after this object is destroyed.
 class ForeignSiteWatch {
   public:
-    /// `was_read` is called after each reading, with whether it has found a new site or a different
-    /// request capacity.
+    /// `was_read` is called after each reading, with whether it has found a new site, a different
+    /// request capacity, or a change of the CA directory.
     ForeignSiteWatch(boost::asio::io_context& loop, runtime::FileThread& thread, ProxyFiles files,
                      std::function<void(bool)> was_read);
 
@@ -39,6 +40,7 @@ class ForeignSiteWatch {
     [[nodiscard]] std::vector<service::Domain> domains_on(std::uint16_t port) const;
     /// See RenderOptions::request_capacity.
     [[nodiscard]] std::uint32_t request_capacity() const { return request_capacity_; }
+    [[nodiscard]] const proxy::CaDirectory& ca_directory() const { return ca_scan_.directory; }
 
   private:
     using DomainsOnPorts = std::set<std::pair<std::string, std::uint16_t>>;
@@ -50,6 +52,7 @@ class ForeignSiteWatch {
     std::function<void(bool)> was_read_;
     std::vector<service::ForeignSite> sites_;  ///< Sorted.
     std::uint32_t request_capacity_ = 0;
+    CaDirectoryScan ca_scan_;
     std::string fault_;
     DomainsOnPorts ours_;
     std::vector<std::function<void()>> waiting_;  ///< For the next reading.

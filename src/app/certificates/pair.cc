@@ -125,12 +125,19 @@ std::string renewal_id_of(const mbedtls_x509_crt& certificate) {
            base64url(bytes_of(certificate.serial));
 }
 
+/// Looks for the extension "basicConstraints = CA:FALSE". mbed TLS 3 keeps the parsed flag private.
+bool states_no_ca(const mbedtls_x509_crt& certificate) {
+    constexpr std::string_view extension{"\x06\x03\x55\x1d\x13\x04\x02\x30\x00", 9};
+    return bytes_of(certificate.v3_ext).find(extension) != std::string_view::npos;
+}
+
 CertificateResult<CertificateFacts> facts_of(const mbedtls_x509_crt& certificate) {
     CertificateFacts facts{.not_after = unix_seconds_of(certificate.valid_to),
                            .domains = {},
                            .missing_issuer = missing_issuer(certificate),
                            .not_before = unix_seconds_of(certificate.valid_from),
-                           .renewal_id = renewal_id_of(certificate)};
+                           .renewal_id = renewal_id_of(certificate),
+                           .is_end_entity = states_no_ca(certificate)};
     for (const mbedtls_x509_sequence* at = &certificate.subject_alt_names; at != nullptr;
          at = at->next) {
         auto domain = service::Domain::parse(domain_text(at->buf));

@@ -27,7 +27,8 @@ struct CertificateFacts {
     /// that certificate refuse the site. Empty for a certificate that signed itself.
     std::string missing_issuer{};
     std::int64_t not_before = 0;
-    std::string renewal_id{};  ///< See proxy::Certificate.
+    std::string renewal_id{};    ///< See proxy::Certificate.
+    bool is_end_entity = false;  ///< True if the certificate states that it is not a CA.
 };
 
 struct CertificateError : Error {

@@ -3,7 +3,6 @@
 #include <array>
 
 #include "app/engines/caddy/caddy.h"
-#include "app/engines/common/ca_directory.h"
 #include "app/engines/haproxy/haproxy.h"
 #include "app/engines/nginx/nginx.h"
 #include "runtime/host/command.h"
@@ -49,10 +48,6 @@ void ask_proxy_build(const Config& config, proxy::RenderOptions& options) {
     options.knows_hybrid_keys = build.knows_hybrid_keys;
     options.http3 = config.load_balancer_config.http3 && build.speaks_http3;
     options.has_limited_quic = build.has_limited_quic;
-    // The neighbours of an operator's own file must not become trusted.
-    options.has_ca_directory = engine->traits().uses_ca_directory &&
-                               options.backend_ca_path == proxy::RenderOptions().backend_ca_path &&
-                               has_hashed_copies(options.backend_ca_path);
 }
 
 FindReaders proxy_readers(const Config& config) {

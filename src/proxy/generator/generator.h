@@ -110,9 +110,9 @@ struct RenderOptions {
     /// The upstreams that are containers on this machine, sorted. Generators ignore this list; see
     /// proxy/generator/boot_text.h.
     std::vector<Endpoint> container_endpoints = {};
-    /// True if backend_ca_path is the system's bundle, and its directory also has each of its
-    /// certificates as a file that OpenSSL finds by the subject's hash.
-    bool has_ca_directory = false;
+    /// True if nginx verifies backends against the directory of backend_ca_path, instead of the
+    /// file itself. See proxy/generator/backend_trust.h.
+    bool uses_ca_directory = false;
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 

@@ -91,11 +91,6 @@ bool read_route(std::string_view line, service::RoutingTable& table) {
     return true;
 }
 
-bool verifies_certificates(const service::Route& route) {
-    return route.application.options->verify_backend.value_or(false) ||
-           (route.login_tls && route.login_tls->verifies);
-}
-
 /// The certificates of a note, line by line.
 struct NotedCertificates {
     std::vector<Certificate> all{};
@@ -185,7 +180,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         return is_identity(value);
     }
     if (key == "ca-directory") {
-        options.has_ca_directory = true;
+        options.uses_ca_directory = true;
         return true;
     }
     if (key == "no-challenges") {
@@ -243,9 +238,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     for (const Endpoint& each : options.container_endpoints) add("container ", each.text());
     if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
-    // Versions before 0.5 reject this line, so it is written only if it affects the text.
-    if (options.has_ca_directory && std::ranges::any_of(table.routes, verifies_certificates))
-        add("ca-directory", "");
+    if (options.uses_ca_directory) add("ca-directory", "");
     for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
     return note;
 }
@@ -293,7 +286,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     NotedCertificates noted;
     options.identity.clear();
     options.request_capacity = 0;
-    options.has_ca_directory = false;
+    options.uses_ca_directory = false;
     options.container_endpoints.clear();
     while (!text.empty()) {
         std::string_view line = take_line(text);

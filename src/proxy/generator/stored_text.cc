@@ -40,13 +40,17 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     noted.away.clear();
     noted.foreign.clear();
     noted.certificates.reset();
-    if (check_rendering(generator, stored, noted)) return std::nullopt;
-
+    const bool is_current = check_rendering(generator, stored, noted).has_value();
     const auto table = read_input_note(stored, noted);
+    // A pinned text cannot fall back to the bundle when the CA directory changes, so it always uses
+    // the bundle.
+    if (is_current && !noted.uses_ca_directory) return std::nullopt;
+
     if (!table) return tl::unexpected(table.error());
     if (const auto guarded = check_recorded_guards(*table, guard_record); !guarded)
         return tl::unexpected(guarded.error());
     RenderOptions options = present;
+    options.uses_ca_directory = false;
     options.away = std::move(noted.away);
     options.container_endpoints = std::move(noted.container_endpoints);
     Result<Rendered> rendered = generator.render(*table, options);

@@ -191,7 +191,7 @@ void write_backend_tls(Text& text, const RenderOptions& options, std::string_vie
     line_of("verify", "on");
     line_of("verify_depth", std::to_string(nginx_certificates_between_max));
     const std::string& bundle = options.backend_ca_path;
-    if (!options.has_ca_directory || nginx_version(options) < takes_openssl_commands_since)
+    if (!options.uses_ca_directory || nginx_version(options) < takes_openssl_commands_since)
         return line_of("trusted_certificate", nginx_quoted(bundle));
     // nginx would parse the whole bundle for every location. With VerifyCAPath, OpenSSL reads one
     // CA certificate when a handshake needs it, and ignores trusted_certificate. nginx still

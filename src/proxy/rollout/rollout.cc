@@ -103,6 +103,7 @@ struct Rollout::State {
     AwayDomains away{};
     std::vector<service::Domain> foreign{};
     std::uint32_t request_capacity = context.config.options.request_capacity;
+    CaDirectory ca_directory{};
     std::vector<Endpoint> container_endpoints{};  ///< Those of `table`.
     std::optional<std::string> printed{};         ///< Fingerprint of the last PrintText.
     std::uint64_t begun_revision = 0;             ///< Of the last table whose rollout began.
@@ -194,6 +195,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     source.certificates = options.certificates;
     options.foreign = foreign;
     options.request_capacity = request_capacity;
+    options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
     if (source.table == table) options.container_endpoints = container_endpoints;
     away.update(begun_at, context.served.source.routes, source.routes, options);
     Result<Rendered> rendered = source.render(context.generator, context.config);
@@ -336,6 +338,10 @@ void Rollout::set_foreign(std::vector<service::Domain> domains) {
 
 void Rollout::set_request_capacity(std::uint32_t capacity) {
     state_->request_capacity = capacity;
+}
+
+void Rollout::set_ca_directory(CaDirectory directory) {
+    state_->ca_directory = std::move(directory);
 }
 
 void Rollout::set_container_endpoints(std::vector<Endpoint> endpoints) {

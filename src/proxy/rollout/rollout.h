@@ -18,6 +18,7 @@
 #include <variant>
 
 #include "base/machine.h"
+#include "proxy/generator/backend_trust.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/debounce.h"
 #include "proxy/rollout/view.h"
@@ -145,6 +146,8 @@ class Rollout {
     void set_foreign(std::vector<service::Domain> domains);
     /// Sets RenderOptions::request_capacity for the next rollout.
     void set_request_capacity(std::uint32_t capacity);
+    /// Decides RenderOptions::uses_ca_directory, from the next rollout on.
+    void set_ca_directory(CaDirectory directory);
     /// Sets RenderOptions::container_endpoints for the next table.
     void set_container_endpoints(std::vector<Endpoint> endpoints);
     /// Renders the same table with these certificates from now on.

@@ -68,3 +68,14 @@ class Authority:
             with open(f"{stem}.{ending}", encoding="ascii") as made:
                 texts.append(made.read())
         return tuple(texts)
+
+    def revoke(self, certificate):
+        """Returns the path of a revocation list that contains the certificate in this file."""
+        stem = os.path.join(self._directory, "revoked")
+        for ending, text in (("cnf", _SETTINGS.format(stem=stem)), ("index", "")):
+            with open(f"{stem}.{ending}", "w", encoding="ascii") as file:
+                file.write(text)
+        command = ["ca", "-config", f"{stem}.cnf", "-cert", self.certificate, "-keyfile", self._key]
+        _openssl(*command, "-revoke", certificate)
+        _openssl(*command, "-gencrl", "-crldays", "1", "-out", f"{stem}.crl")
+        return f"{stem}.crl"

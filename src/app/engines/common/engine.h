@@ -67,6 +67,8 @@ struct ForeignSites {
     bool is_complete = true;  ///< False if this user may not read some file.
     /// RenderOptions::request_capacity, which is read from the same files.
     std::uint32_t request_capacity = 0;
+    /// True if the proxy can use the system's CA directory, and the operator's settings permit it.
+    bool allows_ca_directory = false;
 };
 
 /// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
@@ -89,7 +91,6 @@ struct EngineTraits {
     bool starts_without_workers = false;
     std::string_view request_log = {};  ///< The `access-log` that `scrimplb setup` writes.
     bool needs_log_rotation = false;    ///< Whether nothing else limits the size of that log.
-    bool uses_ca_directory = false;     ///< See RenderOptions::has_ca_directory.
 };
 
 class Engine {

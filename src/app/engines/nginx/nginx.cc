@@ -1,5 +1,7 @@
 #include "app/engines/nginx/nginx.h"
 
+#include <array>
+
 #include "app/engines/common/error_log.h"
 #include "app/engines/common/version.h"
 #include "app/engines/nginx/check.h"
@@ -37,8 +39,19 @@ Example:
     .takes_prefix = true,
     .starts_without_workers = true,
     .request_log = "/var/log/nginx/scrimplb-requests.log",
-    .needs_log_rotation = true,
-    .uses_ca_directory = true};
+    .needs_log_rotation = true};
+
+/// Returns true if our locations inherit a directive that the CA directory would disable: OpenSSL
+/// applies no revocation list to the directory, and our conf_command would replace the operator's.
+bool has_own_backend_verification(const CheckRequest& paths) {
+    static constexpr std::array<std::string_view, 4> directives = {
+        "proxy_ssl_crl", "grpc_ssl_crl", "proxy_ssl_conf_command", "grpc_ssl_conf_command"};
+    const NginxIncludes includes(full_path(paths.main_file()).parent_path(), paths.target);
+    bool is_found = false;
+    visit_nginx_blocks(paths.main_file(), includes, directives,
+                       [&](const NginxSetting& setting) { is_found |= setting.block == "http"; });
+    return is_found;
+}
 
 void replace_path(std::string& text, const std::string& directive, const std::string& from,
                   const std::string& to) {
@@ -84,6 +97,11 @@ class NginxEngine final : public Engine {
         if (read_nginx_file(paths.main_file())) {
             found.request_capacity =
                 read_nginx_limits(paths.main_file(), paths.target).request_capacity();
+            // The files beside an operator's own CA file must not become trusted.
+            found.allows_ca_directory =
+                found.is_complete &&
+                web.backend_ca_path == proxy::RenderOptions().backend_ca_path &&
+                !has_own_backend_verification(paths);
         }
         return found;
     }
