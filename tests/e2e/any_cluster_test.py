@@ -8,7 +8,8 @@ import random
 import re
 import time
 
-from harness.fleet import OFFICE, PATIENCE, VISITOR, Balancer, FleetCase, Host, Json, site
+from harness.fleet import (FAILED, OFFICE, PATIENCE, VISITOR, WELL, Balancer, FleetCase, Host,
+                           Json, site)
 from harness.size import size
 from harness.wait import wait_until
 
@@ -52,11 +53,22 @@ class AnyCluster(FleetCase):
     def running(self) -> list[Host]:
         return [backend for backend in self.backends if backend.node.alive]
 
-    def roll_out(self, domain: str) -> None:
+    def roll_out(self, domain: str, is_renamed: bool = False) -> None:
         """To the machines that run; the others get it when they start."""
-        for backend in self.running():
-            if domain in self.domains[backend.name]:
-                backend.announce(*self.sites_of(backend.name))
+        backends = [each for each in self.running() if domain in self.domains[each.name]]
+        for backend in backends:
+            backend.config["backend-config"]["applications"] = self.sites_of(backend.name)
+            backend.node.write_config()
+            done = backend.verb("reload")
+            # `reload` must fail while visitors do not get the change, but it keeps the change.
+            obstacles = [f"{each.name} is offline" for each in self.balancers
+                         if not each.node.alive]
+            if is_renamed and backend is not backends[-1]:
+                obstacles.append(f"'{domain}' on port 443 is held by")
+            if done.returncode == FAILED and obstacles:
+                self.assertRegex(done.stderr, f"({'|'.join(obstacles)}).*Your change is kept")
+            else:
+                self.assertEqual(done.returncode, WELL, (done.stdout, done.stderr, self.history))
 
     def operate(self) -> str:
         backend = self.random.choice(self.backends)
@@ -73,7 +85,7 @@ class AnyCluster(FleetCase):
             return f"deploy {domain} on {backend.name}: status {command.process.wait(PATIENCE)}"
         if kind == "rename":
             self.names[domain] = f"app{len(self.history)}"
-            self.roll_out(domain)
+            self.roll_out(domain, is_renamed=True)
             return f"rename {domain} to {self.names[domain]}"
         if kind == "rules":
             self.rules[domain] = self.random.choice(RULES)
