@@ -5,6 +5,8 @@
 # (tests/house/batches_test.py). Tests are exempt, because batch.cmake names their namespaces.
 
 option(SCRIMP_UNITY "Compile several sources as one" ON)
+# Larger batches shorten a complete build. They need more memory, and make each edit slower to compile.
+set(SCRIMP_BATCH_FACTOR 1 CACHE STRING "Multiplies the size of the batches")
 
 # scrimp_batch_bytes(OUT SOURCE): the size limit for the batch that begins with SOURCE. The compiler's
 # memory grows with the batch. These limits keep clang below 700 MB.
@@ -18,6 +20,7 @@ function(scrimp_batch_bytes out source)
     if(source MATCHES "^src/(${layers})/")
         math(EXPR bytes "${bytes} * 3 / 5")
     endif()
+    math(EXPR bytes "${bytes} * ${SCRIMP_BATCH_FACTOR}")
     set(${out} ${bytes} PARENT_SCOPE)
 endfunction()
 

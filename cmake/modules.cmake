@@ -11,6 +11,10 @@ set(asio_layers cluster runtime providers app)
 # for speed. The other layers run rarely or wait for system calls, and are optimized for size.
 set(fast_layers base text wire swim service proxy)
 
+# The tests and the simulator spend most of their time in these small layers. With sanitizers,
+# optimizing them saves more time than it costs.
+set(hot_layers base text wire swim)
+
 # scrimp_header_set(OUT LAYER): the precompiled headers that the layer uses (see precompiled.cmake).
 function(scrimp_header_set out layer)
     if(layer IN_LIST asio_layers)
@@ -69,6 +73,9 @@ function(scrimp_compile_modules)
         scrimp_add_sources(${library} ${sources})
         scrimp_header_set(headers ${layer})
         scrimp_precompiled(${library} ${headers})
+        if(SCRIMP_QUICK AND SCRIMP_SANITIZE AND layer IN_LIST hot_layers)
+            target_compile_options(${library} PRIVATE ${optimize_in_quick_build})
+        endif()
     endforeach()
 endfunction()
 

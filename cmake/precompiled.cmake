@@ -16,12 +16,18 @@ set(test_headers <gtest/gtest.h>)
 set(io_headers <thread> <boost/asio/buffer.hpp> <boost/asio/io_context.hpp> <boost/asio/ip/tcp.hpp>
     <boost/asio/ip/udp.hpp> <boost/asio/posix/stream_descriptor.hpp> <boost/asio/post.hpp>
     <boost/asio/steady_timer.hpp>)
+# Without the last flag, clang would reject headers that were precompiled without optimization.
+set(optimize_in_quick_build -O1 -Xclang=-fno-validate-pch)
 set(optimize_for_size -Os)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     list(APPEND plain_headers ${CMAKE_CURRENT_LIST_DIR}/precompiled.h)
     list(APPEND test_headers ${CMAKE_CURRENT_LIST_DIR}/precompiled_test.h)
     list(APPEND io_headers <runtime/host/log.h> <runtime/loop/timer.h>)
     set(optimize_for_size -Oz)
+endif()
+if(SCRIMP_QUICK)
+    # A third of the batches include these. With more headers, precompiling would exceed 700 MB.
+    list(APPEND io_headers <app/config/config.h> <base/ascii.h>)
 endif()
 set(small_headers ${plain_headers})
 set(asio_headers ${plain_headers} ${io_headers})
@@ -57,9 +63,11 @@ function(scrimp_header_library set)
         # The object of the empty source receives the code of the headers.
         target_compile_options(${library} PRIVATE
             "SHELL:-Xclang -fmodules-codegen" "SHELL:-Xclang -building-pch-with-obj")
+    endif()
+    if(SCRIMP_QUICK AND set STREQUAL "asio")
         # That code is most of the standard library that we use. Optimizing only this object halves the
-        # time of the unit tests. clang would reject the headers, because their flags then differ.
-        set_source_files_properties(${empty} PROPERTIES COMPILE_OPTIONS "-O1;-Xclang;-fno-validate-pch")
+        # time of the unit tests.
+        set_source_files_properties(${empty} PROPERTIES COMPILE_OPTIONS "${optimize_in_quick_build}")
     endif()
     target_precompile_headers(${library} PRIVATE ${${set}_headers})
     scrimp_optimize(${library} ${set})
@@ -79,6 +87,7 @@ function(scrimp_precompiled target set)
     endif()
     target_precompile_headers(${target} REUSE_FROM scrimp_${set}_headers)
     if(SCRIMP_QUICK)
-        target_link_libraries(${target} PRIVATE scrimp_${set}_headers)
+        # The optimized object comes first, so that the linker prefers its copy of each function.
+        target_link_libraries(${target} PRIVATE scrimp_asio_headers scrimp_${set}_headers)
     endif()
 endfunction()

@@ -5,6 +5,10 @@
 least_megabytes=700
 # The other presets use g++ or sanitizers, and need this much.
 most_megabytes=1500
+# The presets dev and release are usually built completely, which is quicker in larger batches. They use
+# this factor if each CPU has this much memory.
+large_batch_factor=4
+large_batch_megabytes=3000
 
 # Prints the available memory in MB, or the limit of our control group if that is lower.
 available_megabytes() {
@@ -28,6 +32,9 @@ available_megabytes() {
 build_jobs() {
     local megabytes jobs each=$most_megabytes
     [[ ! ${1:-} =~ ^(quick|release)$ ]] || each=$least_megabytes
+    if grep -qsx "SCRIMP_BATCH_FACTOR:STRING=$large_batch_factor" "build/${1:-}/CMakeCache.txt"; then
+        each=$large_batch_megabytes
+    fi
     megabytes=$(available_megabytes)
     if [ "$megabytes" -lt $each ]; then
         echo "./dev: the compiler needs up to $each MB of memory, and $megabytes MB are" \
@@ -51,10 +58,21 @@ configure() {
     # Other distributions do not have Debian's name for the compiler.
     if [[ $1 =~ ^(quick|dev|release)$ ]] && ! command -v clang++-19 >/dev/null; then
         options+=("-DCMAKE_CXX_COMPILER=$(command -v clang++ || echo g++)")
+    elif [[ $1 =~ ^(dev|release)$ ]] && (($(available_megabytes) / $(nproc) >= large_batch_megabytes)); then
+        options+=("-DSCRIMP_BATCH_FACTOR=$large_batch_factor")
     fi
     output=$(cmake --preset "$1" "${options[@]}" 2>&1) && return
     echo "$output" >&2
     return 1
+}
+
+# with_fast_malloc COMMAND…: makes glibc's allocator use huge pages and larger caches, which saves clang
+# a sixth of its time. That costs some memory, so small machines keep the defaults.
+with_fast_malloc() {
+    local tunables=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=1000
+    tunables+=:glibc.malloc.top_pad=$((4 << 20)):glibc.malloc.mmap_threshold=$((2 << 20))
+    (($(available_megabytes) >= most_megabytes)) || tunables=''
+    GLIBC_TUNABLES=${GLIBC_TUNABLES:-$tunables} "$@"
 }
 
 # build PRESET [TARGET…]
@@ -62,7 +80,7 @@ build() {
     local preset=$1
     shift
     configure "$preset" || return
-    NINJA_STATUS='[%p, %f of %t, %es] ' cmake --build "build/$preset" \
+    NINJA_STATUS='[%p, %f of %t, %es] ' with_fast_malloc cmake --build "build/$preset" \
         --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs "$preset")}" ${1:+--target "$@"}
 }
 

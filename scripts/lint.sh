@@ -5,7 +5,7 @@
 run_lint() {
     [ "${1:---all}" = --all ] || refuse "there is no option '$1'; use --all"
     setup lint
-    PATH=$PATH:$PWD/build/actionlint/bin python3 -B tests/house/lint_test.py --verbose
+    PATH=$PATH:$PWD/build/actionlint/bin with_fast_malloc python3 -B tests/house/lint_test.py --verbose
     [ $# -gt 0 ] || return 0
     git ls-files 'src/*.cc' 'sim/*.cc' | xargs -P "$(build_jobs)" -n 4 clang-tidy-19 --quiet -p build/lint
 }

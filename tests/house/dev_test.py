@@ -3,6 +3,7 @@
 import pathlib
 import re
 import subprocess
+import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -17,8 +18,25 @@ def shell(script):
 
 
 class Jobs(unittest.TestCase):
-    def with_memory(self, megabytes, preset="release"):
-        return shell(f"available_megabytes() {{ echo {megabytes}; }}; build_jobs {preset}")
+    def setUp(self):
+        self.checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def with_memory(self, megabytes, preset="release", command="build_jobs"):
+        return shell(f"cd {self.checkout}; available_megabytes() {{ echo {megabytes}; }}\n"
+                     f"{command} {preset}")
+
+    def test_batches_are_large_only_with_enough_memory_and_never_in_the_quick_build(self):
+        configure = 'cmake() { echo "$@" >&3; }; clang++-19() { :; }; 3>&1 configure'
+        for megabytes, preset, is_large in ((24_000, "release", True), (24_000, "dev", True),
+                                            (23_000, "release", False), (64_000, "quick", False)):
+            options = self.with_memory(megabytes, preset, configure).stdout
+            self.assertEqual("-DSCRIMP_BATCH_FACTOR=4" in options, is_large, options)
+
+    def test_are_fewer_in_a_build_with_large_batches(self):
+        folder = self.checkout / "build/release"
+        folder.mkdir(parents=True)
+        (folder / "CMakeCache.txt").write_text("SCRIMP_BATCH_FACTOR:STRING=4\n")
+        self.assertEqual(self.with_memory(7_000).stdout, "2\n")
 
     def test_are_limited_by_processors_and_by_memory(self):
         for megabytes, preset, jobs in ((64_000, "dev", 8), (3_900, "dev", 2), (1_900, "dev", 1),
