@@ -8,8 +8,6 @@ import unittest
 from house_test import layer_of, tracked, without_comments_and_strings
 from lint_test import private_names
 
-# Each type has its own visit_fields() and name_of().
-OVERLOADED_BY_TYPE = {"visit_fields", "name_of"}
 TYPE = r"^(?:struct|class|enum class|using) (\w+)\b(?![;:]\S|;)"
 FUNCTION_OR_CONSTANT = r"^(?:\[\[nodiscard\]\] |inline |void |bool )[^=({\n]*?\b(\w+)(?: =|\(|\{)"
 
@@ -31,9 +29,7 @@ def clashes(sources):
     for path, text in sources.items():
         if not path.endswith(".cc") or layer_of(path) == "programs":
             continue
-        namespace = re.search(r"^namespace ([\w:]+) \{$|\Z", text, re.M)[1]
-        aliases = set(re.findall(r"^namespace (\w+) =", text, re.M))
-        for name in sorted(private_names(text) - OVERLOADED_BY_TYPE - aliases):
+        for namespace, name in sorted(private_names(text)):
             for other in {*owners[namespace, name], *owners["scrimp", name]}:
                 alias = re.search(rf"^using {name} = .*", text, re.M)
                 if alias and alias[0] in sources[other]:

@@ -18,7 +18,9 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = "tests/house/older_files.txt"
 BUILD = ROOT / "build" / "lint"
 # A larger batch would still run when the other processor has finished all the rest.
-BATCH_FILES_MAX = 250
+BATCH_FILES_MAX = 400
+# Each type has its own visit_fields() and name_of().
+OVERLOADED_BY_TYPE = {"visit_fields", "name_of"}
 
 
 def git(*arguments):
@@ -70,17 +72,27 @@ def with_named_helpers(name, folder):
 
 
 def private_names(text):
-    """The names that a source declares in its unnamed namespaces, and that of its entry point."""
+    """Returns (namespace, name) for each declaration in the source's unnamed namespaces that could
+    collide with another source's."""
+    namespace = re.search(r"^namespace ([\w:]+) \{$|\Z", text, re.M)[1]
     unnamed = "".join(re.findall(r"^namespace \{$.*?^\}  // namespace$", text, re.M | re.S))
-    return {*re.findall(r"^\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)", unnamed, re.M),
-            *re.findall(r"\bint (main|LLVMFuzzerTestOneInput)\(", text)}
+    declaration = r"^(?!namespace )\w[^=({\n]*? (\w+)(?: =|\(| ?\{| :| final)"
+    names = re.findall(declaration, unnamed, re.M)
+    return {(namespace, name) for name in names if name not in OVERLOADED_BY_TYPE}
+
+
+def inclusion(number, path):
+    """Returns the lines that include a file in a batch. Each fuzz target's entry is renamed."""
+    return (f"#define LLVMFuzzerTestOneInput fuzz_target_{number}\n"
+            f'#include "{path}"\n#undef LLVMFuzzerTestOneInput\n')
 
 
 def without_clashes(paths):
     """The paths in groups. Each joins the first group with room and none of its private names."""
     groups = []
     for path in paths:
-        names = private_names(path.read_text(encoding="utf-8"))
+        text = path.read_text(encoding="utf-8")
+        names = private_names(text) | set(re.findall(r"\bint main\(", text))
         group = next((group for group in groups
                       if len(group.paths) < BATCH_FILES_MAX and not names & group.names), None)
         if group is None:
@@ -107,7 +119,7 @@ def batches(sources, folder):
     made = []
     for number, group in enumerate(without_clashes(paths)):
         made.append(folder / f"batch_{number}.cc")
-        made[-1].write_text("".join(f'#include "{path}"\n' for path in group))
+        made[-1].write_text("".join(inclusion(*each) for each in enumerate(group)))
     return made
 
 
