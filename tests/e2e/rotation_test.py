@@ -212,7 +212,10 @@ class Rotation(unittest.TestCase):
         try:
             wait_until(lambda: not lacking(), PATIENCE, "the sleeper is a member again", every=0.25)
         except NotInTime:
-            self.fail(f"{sleeper.name} is no member again for {lacking()}")
+            logged = [f"{party.name}: {line}" for party in self.ours if party.name in lacking()
+                      for part in (sleeper.name, "log rate limit")
+                      for line in party.node.log_lines(part)]
+            self.fail("\n".join([f"{sleeper.name} is no member again for {lacking()}", *logged]))
 
     def assert_none_lost(self, sleeper):
         members = {party.name for party in self.all if party is not sleeper}
