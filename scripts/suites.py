@@ -4,6 +4,7 @@
     suites.py needs NAME…        prints what must be installed and built before these suites run
     suites.py file-needs FILE    prints the same for one file of tests/e2e, such as acme_test
     suites.py parts              prints the numbers of the nightly parts
+    suites.py parallel           prints the number of suites that run at the same time
 """
 
 import dataclasses
@@ -18,6 +19,8 @@ TABLE = ROOT / "tests" / "suites.txt"
 ENGINES = ("nginx", "haproxy", "caddy")
 FLAGS = ("alone", "full", "slow", "optimized", "packages")
 SETTINGS = ("needs", "release", "lock", "shards")
+PARALLEL_SUITES = 4
+"""Suites mostly wait, so this many share two CPUs well."""
 TIMEOUT_SECONDS_MIN = 900
 TIMEOUT_FACTOR = 3
 """A suite counts as hung after this multiple of its cost."""
@@ -132,7 +135,8 @@ def ctest_entry(suite: Suite, build: str) -> str:
     is_early = not suite.programs and not suite.values("release")
     properties = {
         "WORKING_DIRECTORY": folder,
-        "ENVIRONMENT": ";".join(["PYTHONDONTWRITEBYTECODE=1", *suite.environment]),
+        "ENVIRONMENT": ";".join(["PYTHONDONTWRITEBYTECODE=1", *suite.environment,
+                                 *["SCRIMP_PARALLEL=1"] * (not suite.is_alone)]),
         "LABELS": ";".join([*(f"job-{job}" for job in suite.jobs), *["early"] * is_early]),
         "TIMEOUT": max(TIMEOUT_SECONDS_MIN, TIMEOUT_FACTOR * suite.seconds),
         "RUN_SERIAL": suite.is_alone,
@@ -178,6 +182,8 @@ def main(verb: str = "", *arguments: str) -> None:
                  for need in needs_of(suite)]
     elif verb == "parts":
         lines = list(map(str, parts_of(suites)))
+    elif verb == "parallel":
+        lines = [str(PARALLEL_SUITES)]
     else:
         sys.exit(__doc__)
     print(*dict.fromkeys(lines), sep="\n")

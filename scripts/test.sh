@@ -1,8 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The commands that run the suites of tests/suites.txt. ./dev sources this file, and sets `programs`.
 
-# The number of suites that run at the same time. They mostly wait, so four share two CPUs well.
-parallel_tests=4
 # This file receives the output of all suites of a run.
 tests_log=build/tests.log
 
@@ -196,7 +194,7 @@ selected_names() {
 
 run_ctest() {
     [ -n "$(selected_names "$@")" ] || return 0
-    ctest --test-dir "build/$test_build" --parallel $parallel_tests --output-on-failure \
+    ctest --test-dir "build/$test_build" --parallel "$(suites parallel)" --output-on-failure \
         -L "^job-($job)$" "$@" "${options[@]}" || status=$?
     cat "build/$test_build/Testing/Temporary/LastTest.log" >>$tests_log
 }

@@ -29,6 +29,8 @@ foreach(source IN LISTS fuzz_sources)
     scrimp_test_tool(${program} plain SOURCES ${source} LINKS scrimp_replay ${modules})
 endforeach()
 
+# ./dev installs Python modules for the system's interpreter, so prefer that to one from pyenv or conda.
+find_program(Python3_EXECUTABLE python3 HINTS /usr/bin)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set(registry ${CMAKE_CURRENT_BINARY_DIR}/suites.cmake)
 set(script ${PROJECT_SOURCE_DIR}/scripts/suites.py)

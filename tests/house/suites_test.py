@@ -18,7 +18,6 @@ import suites  # noqa: E402
 
 TABLE = suites.read_table()
 PART_SECONDS_MAX = 40 * 60
-PARALLEL_SUITES = 4
 RUN_BY_LINT = {"lint_test"}
 
 
@@ -106,7 +105,7 @@ def seconds_of(table, job):
     rows = [suite for suite in table if job in suite.jobs]
     shared = [suite.seconds for suite in rows if not suite.is_alone]
     return (sum(suite.seconds for suite in rows if suite.is_alone)
-            + max(sum(shared) / PARALLEL_SUITES, *shared, 0))
+            + max(sum(shared) / suites.PARALLEL_SUITES, *shared, 0))
 
 
 class Jobs(unittest.TestCase):

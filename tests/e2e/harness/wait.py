@@ -1,16 +1,21 @@
 """Polling until something holds: the only way this suite waits for the daemon."""
 
+import os
 import sys
 import threading
 import time
 import traceback
+
+POLL_SECONDS_MIN = 0.01
+POLL_SECONDS_MAX = 0.1 if os.environ.get("SCRIMP_PARALLEL") else POLL_SECONDS_MIN
+"""Many probes start a process, so a suite that shares the CPUs polls less often in a long wait."""
 
 
 class NotInTime(AssertionError):
     """What was waited for did not come; says what, for how long, and what was there instead."""
 
 
-def wait_until(probe, seconds, what, every=0.01):
+def wait_until(probe, seconds, what, every=None):
     """Calls probe() until it returns something true, and returns that.
 
     `seconds` only bounds a hang, and is never extended. A passing test does not wait that long.
@@ -25,9 +30,10 @@ def wait_until(probe, seconds, what, every=0.01):
                 return last
         except OSError as error:
             last = error
-        if time.monotonic() - began >= seconds:
+        waited = time.monotonic() - began
+        if waited >= seconds:
             raise NotInTime(f"{what}: not within {seconds:g} s (last: {last!r})")
-        time.sleep(every)
+        time.sleep(every or min(max(waited / 5, POLL_SECONDS_MIN), POLL_SECONDS_MAX))
 
 
 def join(thread: threading.Thread, seconds: float = 300) -> None:
