@@ -38,6 +38,10 @@ class Acme(ClusterCase):
         cluster.start_balancer()
         self.other.start()
         self.addCleanup(self.other.stop)
+        # Both proxies share this machine, so the second cannot open the application's port. It
+        # must have its first configuration before the backend joins.
+        wait_until(lambda: all(self.get(port, "shop.scrimp.test", path="/")[0] == 301
+                               for port in self.ports), 20, "both answer")
         # An application that has port 80 to itself, and a client of its own perhaps.
         self.backend = cluster.add_backend("b1", "plain", ["plain.scrimp.test"])
         (plain,) = self.backend.node.config["backend-config"]["applications"]
@@ -47,8 +51,6 @@ class Acme(ClusterCase):
         self.backend.start()
         for node in (self.backend.node, cluster.balancer, self.other):
             cluster.wait_members(["b1", "balancer", "second"], node)
-        wait_until(lambda: all(self.get(port, "shop.scrimp.test", path="/")[0] == 301
-                               for port in self.ports), 20, "both answer")
         wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test", path="/")[1], 20,
                    "the application answers")
 
