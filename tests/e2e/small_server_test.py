@@ -18,6 +18,7 @@ import unittest
 
 from harness.homes import VPS, HomesCase
 from harness.installed import Machine, inside
+from harness.key_exchange import with_quick_key_exchange
 from harness.process import ROOT, run
 from harness.size import size
 from harness.small_server import SmallServer
@@ -32,7 +33,7 @@ SUSTAINED_SECONDS = size("SECONDS", small=200, whole=600)
 TIMEOUT = "--timeout 120s"
 UPGRADE = "Connection: Upgrade\r\nUpgrade: websocket\r\n"
 AS_BEFORE = "systemctl mask scrimplb-conntrack"
-TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS = with_quick_key_exchange(ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 
 

@@ -1,12 +1,12 @@
 """One HTTPS request over a connection of its own, verified against the certificate of the test."""
 
-import contextlib
 import http.client
 import socket
 import ssl
 import threading
 from dataclasses import dataclass, field
 
+from .key_exchange import with_quick_key_exchange
 from .wait import join
 
 
@@ -27,10 +27,7 @@ class Client:
     `preface`: what is said before TLS; `identity`: the files of our own certificate and key."""
 
     def __init__(self, certificate, address="127.0.0.1", source="", preface=b"", identity=None):
-        self._context = ssl.create_default_context(cafile=certificate)
-        # What browsers offer. A system that prefers P-384 would add 10 ms to each handshake.
-        with contextlib.suppress(ssl.SSLError):  # Debian 12's Python cannot name it.
-            self._context.set_ecdh_curve("X25519")
+        self._context = with_quick_key_exchange(ssl.create_default_context(cafile=certificate))
         if identity:
             self._context.load_cert_chain(*identity)
         self._address = address

@@ -36,7 +36,7 @@ class Load:
 
     def __enter__(self):
         self._child = subprocess.Popen(
-            [sys.executable, "-E", _GENERATOR, json.dumps(self._options)],
+            [sys.executable, "-B", "-E", _GENERATOR, json.dumps(self._options)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True)
         said = first_line(self._child)
         if said != "ready":

@@ -16,6 +16,8 @@ import sys
 import threading
 import time
 
+from key_exchange import with_quick_key_exchange
+
 REQUEST_SECONDS_MAX = 10.0
 
 CATCH_UP_SECONDS_MAX = 0.02
@@ -26,7 +28,8 @@ otherwise begin more than it can finish, and report its own delay as timeouts.""
 class _Generator:
     def __init__(self, options):
         self._options = options
-        self._context = ssl.create_default_context(cafile=options["certificate"])
+        self._context = with_quick_key_exchange(
+            ssl.create_default_context(cafile=options["certificate"]))
         self._hosts = options["host"]
         self._idle = {host: [] for host in self._hosts}
         self._report = {"sent": 0, "good": 0, "resent": 0, "failed": [], "backends": {},

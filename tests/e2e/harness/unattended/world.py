@@ -11,6 +11,7 @@ from ..acme_front import AcmeFront
 from ..booted import BootedCase, BootedMachine
 from ..dns_server import DnsServer
 from ..fleet import OFFICE, VISITOR
+from ..key_exchange import with_quick_key_exchange
 from ..process import run
 from ..receiver import Receiver
 from . import application
@@ -96,7 +97,7 @@ class World:
         self.balancer.run(
             "scrimplb set automatic-https.ca-location /etc/pebble.pem;"
             f"scrimplb set automatic-https.directory https://{VISITOR}:{front.server_port}/dir")
-        return ssl.create_default_context(cadata=pebble.root())
+        return with_quick_key_exchange(ssl.create_default_context(cadata=pebble.root()))
 
     def _join(self, case: BootedCase, name: str) -> BootedMachine:
         machine = case.boot(name)
