@@ -11,8 +11,7 @@ set(asio_layers cluster runtime providers app)
 # for speed. The other layers run rarely or wait for system calls, and are optimized for size.
 set(fast_layers base text wire swim service proxy)
 
-# The tests and the simulator spend most of their time in these small layers. With sanitizers,
-# optimizing them saves more time than it costs.
+# The build with sanitizers optimizes these small layers, which shortens the unit tests of gossip.
 set(hot_layers base text wire swim)
 
 # scrimp_header_set(OUT LAYER): the precompiled headers that the layer uses (see precompiled.cmake).

@@ -66,8 +66,8 @@ configure() {
     return 1
 }
 
-# with_fast_malloc COMMAND…: makes glibc's allocator use huge pages and larger caches, which saves clang
-# a sixth of its time. That costs some memory, so small machines keep the defaults.
+# with_fast_malloc COMMAND…: makes glibc's allocator use huge pages and larger caches, which speeds up
+# clang. That costs some memory, so small machines keep the defaults.
 with_fast_malloc() {
     local tunables=glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=1000
     tunables+=:glibc.malloc.top_pad=$((4 << 20)):glibc.malloc.mmap_threshold=$((2 << 20))
