@@ -53,8 +53,9 @@ SiteRoutes site_routes(const SiteQuestion& question, const std::string& member,
         if (application.machines.size() < site_machines_max)
             application.machines.push_back(status.member_name);
         application.is_routed = application.is_routed || running.routes(status);
-        const bool can_be_probed =
-            (status.in_rotation || status.is_reserve) && pool->protocol != service::Protocol::Udp;
+        // The balancer may have ejected the upstream since the command found it in rotation.
+        const bool can_be_probed = (status.in_rotation || status.is_reserve || status.is_outlier) &&
+                                   pool->protocol != service::Protocol::Udp;
         if (site.probed == nullptr && can_be_probed && status.member_name == member &&
             status.endpoint.port == question.probe)
             site.probed = &status;
