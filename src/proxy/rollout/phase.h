@@ -79,6 +79,7 @@ struct Context {
     OldWorkers old_workers{};  ///< As last counted.
     std::optional<WorkerWait> worker_wait{};
     std::optional<Attempt> attempt{};  ///< Set during every phase but the drift check.
+    bool has_timed_out = false;        ///< The proxy did not respond after its first reload.
     ActionQueue<RolloutAction> actions{};
 
     [[nodiscard]] bool can_ask() const {

@@ -5,7 +5,8 @@
 //     applications are left out, those on new ports first. Without such applications the last good
 //     text is restored.
 //   - The proxy does not answer. It is probably down, and should find the checked target when it
-//     starts. So the target stays.
+//     starts. So the target stays. However, a proxy that rejects its first configuration does not
+//     respond either, so applications on new ports are left out once after a start.
 #include <algorithm>
 #include <set>
 
@@ -169,11 +170,16 @@ class Reloading final : public PhaseMachine {
     }
     Next handle_timeout(const Outcome& answer) {
         const std::string& hint = context_.warnings.reload_hint;
-        if (!answer) return no_response(answer, hint);
+        const bool may_be_rejected = answer || (!context_.served.source.table &&
+                                                !std::exchange(context_.has_timed_out, true));
+        if (!may_be_rejected) return no_response(answer, hint);
         NotLoaded failure{with_warning("the proxy did not load the new configuration", hint),
                           {.kind = FailureCause::Kind::NotLoaded, .check_output = hint}};
         context_.culprits.set_suspects(suspects(context_, failure));
-        if (!context_.culprits.spare_some_of(attempt().source.routes.size())) return failure;
+        if (!context_.culprits.spare_some_of(attempt().source.routes.size())) {
+            if (!answer) return no_response(answer, hint);
+            return failure;
+        }
         leave_out_culprits(context_);
         return Narrowed{};
     }

@@ -425,6 +425,29 @@ TEST(Rollout, has_nothing_to_restore_when_the_first_text_of_all_is_not_taken) {
     EXPECT_EQ(stage.target_text(), text_of({"stuck"}));
 }
 
+TEST(Rollout, serves_the_other_sites_when_its_first_text_has_an_occupied_port) {
+    Stage stage;
+    service::RoutingTable first = table(1, {"a", "stuck"});
+    first.routes[1].application.listen_port = 8443;
+    stage.give(first);
+    stage.run_for(seconds{60});
+    EXPECT_EQ(stage.world.loaded, text_of({"a"}));
+    ASSERT_GE(stage.ended.size(), 2U);
+    EXPECT_EQ(stage.ended[1].verdict, Verdict::Activated);
+}
+
+TEST(Rollout, keeps_all_sites_when_the_proxy_does_not_respond_without_the_new_ports_either) {
+    Stage stage;
+    stage.world.is_out_of_reach = true;
+    service::RoutingTable first = table(1, {"a", "b"});
+    first.routes[1].application.listen_port = 8443;
+    stage.give(first);
+    stage.run_for(seconds{30});
+    stage.meanwhile = [&stage] { EXPECT_EQ(stage.world.loaded, text_of({"a", "b"})); };
+    stage.run_for(seconds{600});
+    EXPECT_EQ(stage.ended.back().cause.kind, FailureCause::Kind::Silent);
+}
+
 TEST(Rollout, restores_without_asking_where_the_proxy_cannot_be_asked) {
     Stage stage(config(), silent);
     stage.settle_on(table(1, {"a"}));
