@@ -74,7 +74,8 @@ class SystemAuthorities(ClusterCase):
             self.addCleanup(server.close)
             sites.append({**application(name, cluster.nginx.https_port, server.port,
                                         protocol="https"), "verify-backend": True})
-        self.addCleanup(Packaged(cluster, helper).stop)
+        self.packaged = Packaged(cluster, helper)
+        self.addCleanup(self.packaged.stop)
         backend.start()
         wait_until(lambda: certificates.keys() <= cluster.nginx.routes().keys()
                    and cluster.balancer.is_rolled_out(), 20, "the sites are served")
@@ -98,6 +99,18 @@ class SystemAuthorities(ClusterCase):
         self.add_snakeoil("vps")
         self.assertEqual(self.statuses(), ONLY_TRUSTED)
         self.assertNotIn(BUNDLE.name, read(self.cluster.nginx.target))
+
+    def test_a_restart_keeps_the_directory_unless_the_bundle_has_changed_meanwhile(self):
+        cluster = self.cluster
+        self.assertEqual(self.statuses(), ONLY_TRUSTED)
+        with self.packaged.daemon_stopped():
+            rollouts = len(cluster.balancer.log_lines(" rollout ", "generation"))
+        wait_until(lambda: len(cluster.balancer.log_lines(" rollout ", "generation")) > rollouts,
+                   30, "the first rollout after the restart")
+        self.assertNotIn(BUNDLE.name, read(cluster.nginx.target))
+        with self.packaged.daemon_stopped():
+            BUNDLE.write_text(read(self.other))
+        self.wait_until_distrusted()
 
     def test_a_certificate_that_was_appended_to_the_bundle_is_trusted(self):
         BUNDLE.write_text(read(self.authority.certificate) + read(self.stranger[0]))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/certificates/ca_directory.h"
 #include "base/sorted.h"
 
 namespace scrimp::app {
@@ -29,26 +30,29 @@ void ForeignSiteWatch::read(std::function<void()> then) {
 void ForeignSiteWatch::begin_reading() {
     is_reading_ = true;
     struct Reading : ForeignSites {
-        CaDirectoryScan ca_scan;
+        proxy::CaDirectory ca_directory;
     };
-    const auto read_files = [files = files_, previous = ca_scan_]() -> Result<Reading> {
+    const auto read_files = [files = files_, scans = verifies_backends_]() -> Result<Reading> {
         auto sites = files.sites();
         if (!sites) return tl::unexpected(sites.error());
         Reading reading{*std::move(sites), {}};
-        if (reading.allows_ca_directory)
-            reading.ca_scan = scan_ca_directory(proxy::RenderOptions().backend_ca_path, previous);
+        if (scans && reading.allows_ca_directory)
+            reading.ca_directory = scan_ca_directory(proxy::RenderOptions().backend_ca_path);
         return reading;
     };
-    const auto take = [this, callers = std::exchange(waiting_, {})](const Result<Reading>& found) {
+    const auto take = [this, scans = verifies_backends_,
+                       callers = std::exchange(waiting_, {})](const Result<Reading>& found) {
         is_fresh_ = true;
         fault_ = found ? "" : found.error().message;
-        const bool needs_rollout = found && (!std::ranges::includes(sites_, found->all) ||
-                                             request_capacity_ != found->request_capacity ||
-                                             ca_scan_.directory != found->ca_scan.directory);
+        // After a failure, a new revocation list would go unnoticed, so the bundle is used.
+        const proxy::CaDirectory directory = found ? found->ca_directory : proxy::CaDirectory{};
+        const bool needs_rollout = (scans && directory != ca_directory()) ||
+                                   (found && (!std::ranges::includes(sites_, found->all) ||
+                                              request_capacity_ != found->request_capacity));
+        ca_directory_ = scans ? std::optional(directory) : std::nullopt;
         if (found) {
             sites_ = found->all;
             request_capacity_ = found->request_capacity;
-            ca_scan_ = found->ca_scan;
         }
         was_read_(needs_rollout);
         is_fresh_ = false;
@@ -78,7 +82,9 @@ void ForeignSiteWatch::set_served(const service::RoutingTable& table) {
 bool ForeignSiteWatch::admits(const service::RoutingTable& table) {
     if (!files_.has_main_file()) return true;
     DomainsOnPorts wanted = domains_of(table);
-    if (!is_fresh_ && (is_reading_ || wanted != ours_)) {
+    verifies_backends_ = proxy::verifies_backends(table);
+    const bool needs_scan = verifies_backends_ && !ca_directory_;
+    if (needs_scan || (!is_fresh_ && (is_reading_ || wanted != ours_))) {
         if (waiting_.empty()) read();
         return false;
     }

@@ -6,13 +6,14 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "app/balancer/proxy_files.h"
-#include "app/certificates/ca_directory.h"
+#include "proxy/generator/backend_trust.h"
 #include "runtime/host/file_thread.h"
 
 namespace scrimp::app {
@@ -40,7 +41,9 @@ class ForeignSiteWatch {
     [[nodiscard]] std::vector<service::Domain> domains_on(std::uint16_t port) const;
     /// See RenderOptions::request_capacity.
     [[nodiscard]] std::uint32_t request_capacity() const { return request_capacity_; }
-    [[nodiscard]] const proxy::CaDirectory& ca_directory() const { return ca_scan_.directory; }
+    [[nodiscard]] proxy::CaDirectory ca_directory() const {
+        return ca_directory_.value_or(proxy::CaDirectory{});
+    }
 
   private:
     using DomainsOnPorts = std::set<std::pair<std::string, std::uint16_t>>;
@@ -52,7 +55,8 @@ class ForeignSiteWatch {
     std::function<void(bool)> was_read_;
     std::vector<service::ForeignSite> sites_;  ///< Sorted.
     std::uint32_t request_capacity_ = 0;
-    CaDirectoryScan ca_scan_;
+    bool verifies_backends_ = false;  ///< The CA directory is scanned only for such a table.
+    std::optional<proxy::CaDirectory> ca_directory_;  ///< Unset if the last reading had no scan.
     std::string fault_;
     DomainsOnPorts ours_;
     std::vector<std::function<void()>> waiting_;  ///< For the next reading.

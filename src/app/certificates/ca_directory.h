@@ -11,14 +11,8 @@
 
 namespace scrimp::app {
 
-struct CaDirectoryScan {
-    proxy::CaDirectory directory{};
-    std::string stamp{};  ///< Changes whenever the bundle or the list of links changes.
-};
-
-/// Compares the PEM file `bundle` with the files HASH.NUMBER beside it. An empty or unreadable
-/// bundle never matches. Returns `previous` without reading any file if its stamp is current.
-[[nodiscard]] CaDirectoryScan scan_ca_directory(const std::string& bundle,
-                                                const CaDirectoryScan& previous = {});
+/// Compares the PEM file `bundle` with the files HASH.NUMBER beside it. They never match if the
+/// bundle is empty, or if any of the files cannot be read.
+[[nodiscard]] proxy::CaDirectory scan_ca_directory(const std::string& bundle);
 
 }  // namespace scrimp::app

@@ -23,7 +23,7 @@ class CaDirectoryTest : public testing::Test {
         std::ofstream(folder_.path() / file) << text;
         std::filesystem::create_symlink(file, folder_.path() / link);
     }
-    [[nodiscard]] proxy::CaDirectory scan() const { return scan_ca_directory(bundle_).directory; }
+    [[nodiscard]] proxy::CaDirectory scan() const { return scan_ca_directory(bundle_); }
 
     ScratchDirectory folder_;
     std::string bundle_ = folder_.path() / "bundle.crt";
@@ -58,12 +58,17 @@ TEST_F(CaDirectoryTest, does_not_match_if_the_snakeoil_certificate_can_sign_othe
     EXPECT_FALSE(scan().matches_bundle);
 }
 
-TEST_F(CaDirectoryTest, is_read_again_only_after_a_change) {
-    CaDirectoryScan marked = scan_ca_directory(bundle_);
-    marked.directory.extra_names = {service::Domain::parse("cached.example").value()};
-    EXPECT_EQ(scan_ca_directory(bundle_, marked).directory, marked.directory);
-    std::ofstream(bundle_, std::ios::app) << make("DNS:stranger.example").chain;
-    EXPECT_EQ(scan_ca_directory(bundle_, marked).directory, proxy::CaDirectory{});
+TEST_F(CaDirectoryTest, does_not_match_after_a_linked_certificate_was_overwritten) {
+    EXPECT_TRUE(scan().matches_bundle);
+    std::ofstream(folder_.path() / "authority.pem") << make("DNS:stranger.example").chain;
+    EXPECT_FALSE(scan().matches_bundle);
+}
+
+TEST_F(CaDirectoryTest, ignores_a_dangling_link_but_not_an_unreadable_one) {
+    std::filesystem::create_symlink("removed.pem", folder_.path() / "ce275665.0");
+    EXPECT_TRUE(scan().matches_bundle);
+    std::filesystem::create_directory(folder_.path() / "removed.pem");
+    EXPECT_FALSE(scan().matches_bundle);
 }
 
 }  // namespace

@@ -31,6 +31,10 @@ bool may_match(std::string_view pattern, std::string_view name) {
 
 }  // namespace
 
+bool verifies_backends(const service::RoutingTable& table) {
+    return !verified_names(table).empty();
+}
+
 bool should_use_ca_directory(const CaDirectory& directory, const service::RoutingTable& table) {
     if (!directory.matches_bundle) return false;
     const std::vector<std::string> names = verified_names(table);

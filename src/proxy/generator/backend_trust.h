@@ -20,6 +20,9 @@ struct CaDirectory {
     friend bool operator==(const CaDirectory&, const CaDirectory&) = default;
 };
 
+/// Returns true if the proxy verifies the certificate of any backend or authentication service.
+[[nodiscard]] bool verifies_backends(const service::RoutingTable& table);
+
 /// Returns true if the table verifies backends, and the directory can replace the bundle for all.
 [[nodiscard]] bool should_use_ca_directory(const CaDirectory& directory,
                                            const service::RoutingTable& table);

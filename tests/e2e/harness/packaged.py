@@ -1,12 +1,13 @@
 """A cluster's balancer as the packages run it: a daemon without root, the root helper, and nginx's
 workers as www-data. It takes root to make one."""
 
+import contextlib
 import os
 import pathlib
 import pwd
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from .activator import Activator
 from .cluster import Cluster
@@ -53,6 +54,7 @@ class Packaged:
 
     def __init__(self, cluster: Cluster, helper: Activator,
                  started: Callable[[int], None] = lambda _: None) -> None:
+        self._cluster = cluster
         self._helper = helper.start()
         self._daemon = start_daemon(cluster)
         for pid in self.pids():
@@ -67,6 +69,12 @@ class Packaged:
                 time.sleep(0.1)
             elif self._helper.is_asked(0.1):
                 started(self._helper.start().pid)
+
+    @contextlib.contextmanager
+    def daemon_stopped(self) -> Iterator[None]:
+        self._daemon.stop()
+        yield
+        self._daemon = start_daemon(self._cluster)
 
     def pids(self) -> list[int]:
         return [each.pid for each in (self._daemon, self._helper) if each.alive]
