@@ -9,12 +9,12 @@
 
 #include <filesystem>
 #include <fstream>
-#include <iterator>
-#include <regex>
 #include <set>
+#include <sstream>
 #include <string>
 
 #include "app/config/config.h"
+#include "base/lines.h"
 
 namespace scrimp::app {
 namespace {
@@ -24,8 +24,9 @@ namespace fs = std::filesystem;
 const fs::path sources = SCRIMP_SOURCE_DIR;
 
 std::string text_of_file(const fs::path& path) {
-    std::ifstream in(path, std::ios::binary);
-    return {std::istreambuf_iterator<char>(in), {}};
+    std::ostringstream text;
+    text << std::ifstream(path, std::ios::binary).rdbuf();
+    return text.str();
 }
 
 /// A place in a file where an object stands.
@@ -115,16 +116,23 @@ bool is_key(const Place& place, const std::string& word) {
            said.find(word + ": belongs to each backend") == std::string::npos;
 }
 
+/// Matches \$?[a-z][a-z0-9-]*. std::regex would take a minute for all sources with sanitizers.
+bool looks_like_key(std::string_view word) {
+    if (word.starts_with('$')) word.remove_prefix(1);
+    return !word.empty() && word[0] >= 'a' && word[0] <= 'z' &&
+           word.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == word.npos;
+}
+
 /// All that looks like a key between quotes.
 std::set<std::string> words_of(const std::vector<std::string>& folders) {
-    const std::regex quoted(R"re("(\$?[a-z][a-z0-9-]*)")re");
     std::set<std::string> words;
     for (const std::string& folder : folders) {
         for (const auto& entry : fs::recursive_directory_iterator(sources / "src" / folder)) {
             if (!entry.is_regular_file()) continue;
             const std::string text = text_of_file(entry.path());
-            for (std::sregex_iterator at(text.begin(), text.end(), quoted), end; at != end; ++at) {
-                words.insert((*at)[1]);
+            for (std::string_view rest = text; !rest.empty();) {
+                const std::string_view word = take_until(rest, '"');
+                if (looks_like_key(word)) words.emplace(word);
             }
         }
     }
