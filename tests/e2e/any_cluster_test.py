@@ -60,7 +60,7 @@ class AnyCluster(FleetCase):
             backend.config["backend-config"]["applications"] = self.sites_of(backend.name)
             backend.node.write_config()
             done = backend.verb("reload")
-            # `reload` must fail while visitors do not get the change, but it keeps the change.
+            # `reload` may fail only for one of these reasons, and then keeps the change.
             obstacles = [f"{each.name} is offline" for each in self.balancers
                          if not each.node.alive]
             if is_renamed and backend is not backends[-1]:
