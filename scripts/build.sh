@@ -5,10 +5,10 @@
 least_megabytes=700
 # The other presets use g++ or sanitizers, and need this much.
 most_megabytes=1500
-# The presets dev and release are usually built completely, which is quicker in larger batches. They use
-# this factor if each CPU has this much memory.
-large_batch_factor=4
-large_batch_megabytes=3000
+# The presets dev and release are usually built completely, which is quicker in larger batches. This
+# lists the factors of the batch size, and the memory that one compiler process then needs. With the
+# largest factor, each library is one batch. Only CI uses that factor, because it never rebuilds.
+declare -A batch_megabytes=([4]=3000 [20]=6000)
 
 # Prints the available memory in MB, or the limit of our control group if that is lower.
 available_megabytes() {
@@ -30,13 +30,15 @@ available_megabytes() {
 
 # build_jobs [PRESET]: prints the number of compiler processes, one per CPU if the memory allows.
 build_jobs() {
-    local megabytes jobs each=$most_megabytes
+    local megabytes jobs factor each=$most_megabytes
     [[ ! ${1:-} =~ ^(quick|release)$ ]] || each=$least_megabytes
-    if grep -qsx "SCRIMP_BATCH_FACTOR:STRING=$large_batch_factor" "build/${1:-}/CMakeCache.txt"; then
-        each=$large_batch_megabytes
-    fi
+    for factor in "${!batch_megabytes[@]}"; do
+        if grep -qsx "SCRIMP_BATCH_FACTOR:STRING=$factor" "build/${1:-}/CMakeCache.txt"; then
+            each=${batch_megabytes[$factor]}
+        fi
+    done
     megabytes=$(available_megabytes)
-    if [ "$megabytes" -lt $each ]; then
+    if [ "$megabytes" -lt "$each" ]; then
         echo "./dev: the compiler needs up to $each MB of memory, and $megabytes MB are" \
             "available. If the build fails, add swap, or build the packages on a larger machine:" \
             "./dev package --arch $(own_architecture)" >&2
@@ -44,6 +46,15 @@ build_jobs() {
     jobs=$((megabytes / each))
     jobs=$((jobs < $(nproc) ? jobs : $(nproc)))
     echo $((jobs > 0 ? jobs : 1))
+}
+
+# Prints the largest batch factor for which each CPU has enough memory.
+batch_factor() {
+    local factor megabytes=$(($(available_megabytes) / $(nproc)))
+    for factor in ${CI:+20} 4; do
+        ((megabytes < batch_megabytes[$factor])) || { echo "$factor" && return; }
+    done
+    echo 1
 }
 
 # Prints Debian's name for this machine's architecture, on any distribution.
@@ -58,8 +69,8 @@ configure() {
     # Other distributions do not have Debian's name for the compiler.
     if [[ $1 =~ ^(quick|dev|release)$ ]] && ! command -v clang++-19 >/dev/null; then
         options+=("-DCMAKE_CXX_COMPILER=$(command -v clang++ || echo g++)")
-    elif [[ $1 =~ ^(dev|release)$ ]] && (($(available_megabytes) / $(nproc) >= large_batch_megabytes)); then
-        options+=("-DSCRIMP_BATCH_FACTOR=$large_batch_factor")
+    elif [[ $1 =~ ^(dev|release)$ ]]; then
+        options+=("-DSCRIMP_BATCH_FACTOR=$(batch_factor)")
     fi
     output=$(cmake --preset "$1" "${options[@]}" 2>&1) && return
     echo "$output" >&2
@@ -75,11 +86,23 @@ with_fast_malloc() {
     GLIBC_TUNABLES=${GLIBC_TUNABLES:-$tunables} "$@"
 }
 
+# remove_stale_headers PRESET: clang rejects a precompiled header after a package has replaced one of its
+# files. ninja does not notice that change, because a package's files have old modification times.
+remove_stale_headers() {
+    local header files
+    for header in "build/$1"/CMakeFiles/*.dir/*.pch; do
+        [ -f "$header" ] || continue
+        mapfile -t files < <(ninja -C "build/$1" -t deps "${header#"build/$1/"}" | sed -n 's|^ \+/|/|p')
+        [ ${#files[@]} = 0 ] || [ -z "$(find -H "${files[@]}" -cnewer "$header" -print -quit)" ] || rm "$header"
+    done
+}
+
 # build PRESET [TARGET…]
 build() {
     local preset=$1
     shift
     configure "$preset" || return
+    remove_stale_headers "$preset"
     NINJA_STATUS='[%p, %f of %t, %es] ' with_fast_malloc cmake --build "build/$preset" \
         --parallel "${CMAKE_BUILD_PARALLEL_LEVEL:-$(build_jobs "$preset")}" ${1:+--target "$@"}
 }

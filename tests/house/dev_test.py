@@ -1,5 +1,6 @@
 """What the scripts of ./dev decide before they install or build anything."""
 
+import os
 import pathlib
 import re
 import subprocess
@@ -27,16 +28,19 @@ class Jobs(unittest.TestCase):
 
     def test_batches_are_large_only_with_enough_memory_and_never_in_the_quick_build(self):
         configure = 'cmake() { echo "$@" >&3; }; clang++-19() { :; }; 3>&1 configure'
-        for megabytes, preset, is_large in ((24_000, "release", True), (24_000, "dev", True),
-                                            (23_000, "release", False), (64_000, "quick", False)):
-            options = self.with_memory(megabytes, preset, configure).stdout
-            self.assertEqual("-DSCRIMP_BATCH_FACTOR=4" in options, is_large, options)
+        for ci, megabytes, preset, factors in (
+                ("", 24_000, "release", ["4"]), ("", 64_000, "dev", ["4"]),
+                ("", 23_000, "release", ["1"]), ("true", 64_000, "quick", []),
+                ("true", 48_000, "dev", ["20"]), ("true", 47_000, "dev", ["4"])):
+            options = self.with_memory(megabytes, preset, f"CI={ci}; {configure}").stdout
+            self.assertEqual(re.findall(r"-DSCRIMP_BATCH_FACTOR=(\d+)", options), factors, options)
 
     def test_are_fewer_in_a_build_with_large_batches(self):
         folder = self.checkout / "build/release"
         folder.mkdir(parents=True)
-        (folder / "CMakeCache.txt").write_text("SCRIMP_BATCH_FACTOR:STRING=4\n")
-        self.assertEqual(self.with_memory(7_000).stdout, "2\n")
+        for factor, jobs in ((4, 4), (20, 2)):
+            (folder / "CMakeCache.txt").write_text(f"SCRIMP_BATCH_FACTOR:STRING={factor}\n")
+            self.assertEqual(self.with_memory(13_000).stdout, f"{jobs}\n")
 
     def test_are_limited_by_processors_and_by_memory(self):
         for megabytes, preset, jobs in ((64_000, "dev", 8), (3_900, "dev", 2), (1_900, "dev", 1),
@@ -52,6 +56,23 @@ class Jobs(unittest.TestCase):
     def test_the_available_memory_is_no_more_than_the_machine_has(self):
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text())[1])
         self.assertIn(int(shell("available_megabytes").stdout), range(1, total // 1024 + 1))
+
+
+class PrecompiledHeaders(unittest.TestCase):
+    def test_are_removed_only_after_a_package_has_replaced_one_of_their_files(self):
+        checkout = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        system_header = checkout / "errno.h"
+        precompiled = checkout / "build/quick/CMakeFiles/headers.dir/all.pch"
+        precompiled.parent.mkdir(parents=True)
+        system_header.touch()
+        precompiled.touch()
+        installed = system_header.stat().st_ctime
+        for built, is_kept in ((installed + 10, True), (installed - 10, False)):
+            os.utime(precompiled, (built, built))
+            os.utime(system_header, (1, 1))
+            shell(f"cd {checkout}; ninja() {{ echo all.pch:; echo '    {system_header}'; }}\n"
+                  "remove_stale_headers quick")
+            self.assertEqual(precompiled.exists(), is_kept)
 
 
 class Packages(unittest.TestCase):

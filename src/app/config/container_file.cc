@@ -39,14 +39,15 @@ static void visit_fields(StructFields& json, ContainerFile& file) {
 }
 
 /// Leaves room for the remedy in a reason.
-constexpr std::size_t name_chars_max = 36;
+constexpr std::size_t container_name_chars_max = 36;
 
 service::Condition condition_with(service::Availability state, const ContainerEntry& entry,
                                   const std::string& why) {
-    return {state, service::reason_with_words(
-                       service::reason::container,
-                       printable_message(printable(entry.name, name_chars_max) + " " + why,
-                                         service::reason_bytes_max))};
+    return {state,
+            service::reason_with_words(
+                service::reason::container,
+                printable_message(printable(entry.name, container_name_chars_max) + " " + why,
+                                  service::reason_bytes_max))};
 }
 
 void take_down(ContainerEntry& entry, const std::string& why) {
