@@ -25,7 +25,8 @@ package_packages=(build-essential debhelper lintian ca-certificates apt-utils gp
 # The full container image takes its programs from these.
 image_packages=(nginx libnginx-mod-stream s6 busybox-static ca-certificates curl iproute2 iptables
     nftables wireguard-tools wireguard-go)
-lint_packages=(g++ libgtest-dev clang-format-19 clang-tidy-19 flake8 mypy shellcheck npm)
+# Since version 22, clang-tidy skips the system headers, which halves its time.
+lint_packages=(g++ libgtest-dev clang-format-19 clang-tidy-22 flake8 mypy shellcheck npm)
 go_packages=(golang-go golang-github-hashicorp-memberlist-dev golang-golang-x-net-dev)
 e2e_packages=("${demo_packages[@]}" iproute2 nftables curl procps)
 # For README's ./dev test. The load generator is a Go program, and nmap lists the TLS ciphers.

@@ -17,6 +17,7 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 OLDER = "tests/house/older_files.txt"
 BUILD = ROOT / "build" / "lint"
+LLVM_VERSIONS = {"clang-format": 19, "clang-tidy": 22}
 # A larger batch would still run when the other processor has finished all the rest.
 BATCH_FILES_MAX = 400
 # Each type has its own visit_fields() and name_of().
@@ -52,8 +53,8 @@ def new_files(*endings):
 
 
 def tool(name):
-    """Its newest version that ./dev setup installs, whatever the distribution calls it."""
-    found = shutil.which(f"{name}-19") or shutil.which(name)
+    """Prefers the version that ./dev setup installs."""
+    found = shutil.which(f"{name}-{LLVM_VERSIONS.get(name)}") or shutil.which(name)
     if not found:
         raise AssertionError(f"{name} is missing: ./dev setup lint installs it")
     return found
@@ -109,7 +110,9 @@ def batches(sources, folder):
     paths = {str(ROOT / name) for name in sources}
     flags = dict.fromkeys(word for command in commands if command["file"] in paths
                           for word in shlex.split(command["command"])
-                          if word.startswith(("-D", "-I", "-W", "-std")))
+                          if word.startswith(("-D", "-I", "-std")))
+    # The builds already check the compiler's warnings and the format strings.
+    flags |= dict.fromkeys(["-w", "-DFMT_CONSTEVAL="])
     flags[f"-I{ROOT}"] = None  # For headers of the simulator.
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir()
@@ -220,8 +223,8 @@ class NewFiles(unittest.TestCase):
         checked = [name for name in new_files(".cc", ".h") if not name.startswith(apart)]
         tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DSCRIMP_TESTS=ON",
-                        "-DSCRIMP_WARNINGS=ON", "-DSCRIMP_UNITY=OFF",
-                        "-DSCRIMP_PRECOMPILE=OFF"], capture_output=True, check=True)
+                        "-DSCRIMP_UNITY=OFF", "-DSCRIMP_PRECOMPILE=OFF"],
+                       capture_output=True, check=True)
         sources = batches([name for name in checked if name not in tests], BUILD / "sources")
         with concurrent.futures.ThreadPoolExecutor(2) as pool:
             # No test is about its own speed.
@@ -237,10 +240,8 @@ class NewFiles(unittest.TestCase):
         checks = ",".join(["-clang-analyzer-*", "-performance-unnecessary-value-param",
                            "-bugprone-suspicious-include", *checks])
         new = "|".join(map(re.escape, checked))
-        # libstdc++ 12 deprecates what its own stable_sort uses. Joined sources shadow each other.
         self.passes([batch], tool("clang-tidy"), "--quiet", "-p", str(batch.parent),
-                    f"--header-filter=({new})$", "--extra-arg=-Wno-deprecated-declarations",
-                    "--extra-arg=-Wno-shadow", f"--checks={checks}")
+                    f"--header-filter=({new})$", f"--checks={checks}")
 
 
 if __name__ == "__main__":
