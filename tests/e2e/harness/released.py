@@ -3,6 +3,7 @@
 import fcntl
 import os
 import pathlib
+import re
 import shutil
 import sys
 
@@ -13,7 +14,11 @@ RELEASES = ("827065c", "7621034", "e4facd10")
 RELEASE_0_2 = "7391f01e"
 RELEASE_0_3 = "e421096a"
 LATEST_RELEASE = "763afd76"
-"""CI builds this release in every run, so it is compiled without optimization."""
+"""CI builds this release on every new machine, so it is compiled as the preset `quick` is."""
+QUICK_BUILD = "04816fae"
+"""Version 0.4 has no quick build, and receives the build files of this commit."""
+UNIQUE_NAMES = "9642773e"
+"""This commit only renames private names, which would collide in the batches of the quick build."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
@@ -44,8 +49,10 @@ def build_once(commit, programs, tree):
             shutil.rmtree(tree)
         tree.mkdir()
         run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, str(tree), cwd=ROOT)
-        options = quick_options(tree) if commit == LATEST_RELEASE else []
-        run("cmake", "--preset", "release", *options, cwd=tree)
+        if commit == LATEST_RELEASE:
+            configure_quick_build(tree, folder)
+        else:
+            run("cmake", "--preset", "release", cwd=tree)
     run("cmake", "--build", str(folder), "--parallel", str(len(os.sched_getaffinity(0))),
         "--target", *programs, seconds=BUILD_SECONDS)
     for marker in markers:
@@ -53,14 +60,17 @@ def build_once(commit, programs, tree):
     return folder
 
 
-def quick_options(tree):
-    """Returns CMake's options for a quick build. Version 0.4 has no such build, so its tree
-    receives our precompiled headers."""
-    for name in ("precompiled.cmake", "precompiled.h"):
-        shutil.copy(pathlib.Path(ROOT, "cmake", name), tree / "cmake")
-    return ["-DCMAKE_CXX_COMPILER=clang++-19", "-DSCRIMP_QUICK=ON", "-DSCRIMP_RELEASE=OFF",
-            "-DCMAKE_CXX_FLAGS_RELEASE=-O0 -ffunction-sections -DFMT_CONSTEVAL=",
-            "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--gc-sections -fuse-ld=lld"]
+def configure_quick_build(tree, folder):
+    build_file = tree / "CMakeLists.txt"
+    project = re.search(r"^project\(.*", build_file.read_text(), re.M)[0]
+    run("sh", "-c", 'git archive "$0" CMakeLists.txt CMakePresets.json cmake | tar -x -C "$1"',
+        QUICK_BUILD, str(tree), cwd=ROOT)
+    build_file.write_text(re.sub(r"(?m)^project\(.*", project, build_file.read_text()))
+    # Without the ceiling, git would find the repository that contains the tree.
+    run("sh", "-c", 'git diff "$0^" "$0" -- src | GIT_CEILING_DIRECTORIES=$2 git -C "$1" apply',
+        UNIQUE_NAMES, str(tree), str(tree.parent), cwd=ROOT)
+    run("cmake", "--preset", "quick", "-B", folder, "-DSCRIMP_TESTS=OFF", "-DSCRIMP_BATCH_FACTOR=4",
+        cwd=tree)
 
 
 def install(program, folder):
