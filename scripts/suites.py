@@ -29,7 +29,7 @@ TIMEOUT_FACTOR = 3
 @dataclasses.dataclass(frozen=True)
 class Suite:
     name: str
-    jobs: list[str]
+    job: str
     seconds: int
     options: list[str]
     tests: str
@@ -103,15 +103,15 @@ def parse(text: str) -> Iterator[Suite]:
         cells = [cell.strip() for cell in line.split("|")]
         if len(cells) != 6 or not all(cells[:3] + cells[4:]):
             raise ValueError(f"a row needs a name, job, cost, tests and subject: {line}")
-        name, jobs, seconds, options, tests, subject = cells
-        if not re.fullmatch(r"main,ci|main|ci|[1-9]\d*", jobs):
-            raise ValueError(f"{name}: unknown job '{jobs}'")
+        name, job, seconds, options, tests, subject = cells
+        if not re.fullmatch(r"main|ci|[1-9]\d*", job):
+            raise ValueError(f"{name}: unknown job '{job}'")
         for option in options.split():
             key, _, value = option.partition("=")
             if option not in FLAGS and not (value and (key in SETTINGS or key.isupper())):
                 raise ValueError(f"{name}: unknown option '{option}'")
-        yield from expand(Suite(name, jobs.split(","), int(seconds.lstrip("~")), options.split(),
-                                tests, subject))
+        yield from expand(
+            Suite(name, job, int(seconds.lstrip("~")), options.split(), tests, subject))
 
 
 def read_table() -> list[Suite]:
@@ -119,7 +119,7 @@ def read_table() -> list[Suite]:
 
 
 def parts_of(suites: Iterable[Suite]) -> list[int]:
-    return sorted({int(job) for suite in suites for job in suite.jobs if job.isdigit()})
+    return sorted({int(suite.job) for suite in suites if suite.job.isdigit()})
 
 
 def ctest_entry(suite: Suite, build: str) -> str:
@@ -137,7 +137,7 @@ def ctest_entry(suite: Suite, build: str) -> str:
         "WORKING_DIRECTORY": folder,
         "ENVIRONMENT": ";".join(["PYTHONDONTWRITEBYTECODE=1", *suite.environment,
                                  *["SCRIMP_PARALLEL=1"] * (not suite.is_alone)]),
-        "LABELS": ";".join([*(f"job-{job}" for job in suite.jobs), *["early"] * is_early]),
+        "LABELS": ";".join([f"job-{suite.job}", *["early"] * is_early]),
         "TIMEOUT": max(TIMEOUT_SECONDS_MIN, TIMEOUT_FACTOR * suite.seconds),
         "RUN_SERIAL": suite.is_alone,
         # ctest starts the highest cost first. Suites that run alone leave CPU time for the builds.

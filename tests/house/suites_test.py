@@ -102,7 +102,7 @@ def faults_without_job(table):
 
 
 def seconds_of(table, job):
-    rows = [suite for suite in table if job in suite.jobs]
+    rows = [suite for suite in table if suite.job == job]
     shared = [suite.seconds for suite in rows if not suite.is_alone]
     return (sum(suite.seconds for suite in rows if suite.is_alone)
             + max(sum(shared) / suites.PARALLEL_SUITES, *shared, 0))
@@ -124,7 +124,7 @@ class Jobs(unittest.TestCase):
 
     def test_full_forms_run_only_in_nightly_parts(self):
         self.assertEqual([suite.name for suite in TABLE
-                          if "full" in suite.options and not suite.jobs[0].isdigit()], [])
+                          if "full" in suite.options and not suite.job.isdigit()], [])
 
     def test_each_part_fits_into_its_time(self):
         for part in suites.parts_of(TABLE):
@@ -133,7 +133,7 @@ class Jobs(unittest.TestCase):
     def test_ci_upgrades_from_the_latest_release(self):
         latest = importlib.import_module("harness.released").LATEST_RELEASE
         self.assertIn([latest], [suite.values("release") for suite in rows_of(TABLE, "upgrade_test")
-                                 if "ci" in suite.jobs])
+                                 if suite.job == "ci"])
 
 
 class EveryRuleCanFail(unittest.TestCase):
