@@ -222,7 +222,7 @@ admin::OwnApplication own_row(const service::Application& application,
     return row;
 }
 
-MemberReadings::Reading read(const swim::Profile& profile) {
+MemberReadings::Reading read_member_profile(const swim::Profile& profile) {
     const auto announced = service::decode_metadata(profile.metadata);
     if (!announced) return {};
     return {announced->role,
@@ -344,7 +344,7 @@ std::vector<MemberReadings::Reading> MemberReadings::of(std::span<const swim::Me
             readings.push_back(known.mapped());
             known_.insert(std::move(known));
         } else {
-            readings.push_back(read(*member.profile));
+            readings.push_back(read_member_profile(*member.profile));
             known_.emplace(member.profile, readings.back());
         }
     }
