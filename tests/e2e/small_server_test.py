@@ -118,7 +118,7 @@ class SmallServerCase(HomesCase):
         return backend
 
 
-class ConnectionTracking(SmallServerCase):
+class TrackingCase(SmallServerCase):
     request_every = 20
 
     def table(self, name: str) -> int:
@@ -157,6 +157,8 @@ class ConnectionTracking(SmallServerCase):
         self.assertGreater(self.table("count"), 4096)
         self.assertIsNone(self.problem())
 
+
+class AwsBalancer(TrackingCase):
     def test_the_aws_balancer_after_an_upgrade_and_a_reboot(self) -> None:
         script = pathlib.Path(ROOT, "deploy/aws/boot/balancer.sh").read_text()
         enable_nat = re.search(r"(?s)enable_nat\(\) \{.*?\n\}\n\n", script)[0]
@@ -177,6 +179,8 @@ class ConnectionTracking(SmallServerCase):
                        "systemctl start scrimplb-conntrack")
         self.assertEqual(self.table("max"), 300000, "a larger limit is kept")
 
+
+class TunnelBackend(TrackingCase):
     def test_a_tunnel_backend_after_the_suggested_fix_and_a_reboot(self) -> None:
         self.request_every = 1
         vps = self.set_up_balancer(VPS, flags="--tunnel")
@@ -192,6 +196,8 @@ class ConnectionTracking(SmallServerCase):
         self.guest.reboot()
         self.check_sustained(VPS)
 
+
+class TunnelBalancer(TrackingCase):
     def test_a_tunnel_balancer_whose_firewall_is_turned_on_later(self) -> None:
         self.boot(address=VPS)
         self.guest.run(f"scrimplb setup balancer --tunnel {TIMEOUT}")
