@@ -111,7 +111,8 @@ def batches(sources, folder):
     flags = dict.fromkeys(word for command in commands if command["file"] in paths
                           for word in shlex.split(command["command"])
                           if word.startswith(("-D", "-I", "-std")))
-    # The builds already check the compiler's warnings and the format strings.
+    # The dev build checks warnings, and the release build checks the product's format strings.
+    # The format strings of tests are checked when they run, and by the nightly g++ build.
     flags |= dict.fromkeys(["-w", "-DFMT_CONSTEVAL="])
     flags[f"-I{ROOT}"] = None  # For headers of the simulator.
     shutil.rmtree(folder, ignore_errors=True)
