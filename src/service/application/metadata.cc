@@ -573,9 +573,15 @@ Result<Announcement> decode_metadata(ByteView metadata) {
         return fail("is " + std::to_string(metadata.size()) + " bytes long, at most " +
                     std::to_string(swim::metadata_bytes_max) + " are allowed");
     }
+    // About ten listeners decode the metadata of each member event in turn. In a large cluster,
+    // that work delayed gossip by many seconds, so the latest result is kept.
+    thread_local std::optional<std::pair<Bytes, Announcement>> latest;
+    if (latest && std::ranges::equal(latest->first, metadata)) return latest->second;
     const Result<std::string> text = gunzip(metadata, metadata_inflated_bytes_max);
     if (!text) return tl::unexpected(text.error());
-    return parse_announcement(*text);
+    Result<Announcement> announcement = parse_announcement(*text);
+    if (announcement) latest.emplace(to_bytes(metadata), *announcement);
+    return announcement;
 }
 
 }  // namespace scrimp::service

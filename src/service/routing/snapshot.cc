@@ -151,34 +151,41 @@ void give_list(SnapshotMember& member, const ListTexts& lists) {
 }  // namespace
 
 Role role_of(ByteView metadata) {
+    // Each snapshot needs the role of every member. Decoding them all takes longer than writing it.
+    thread_local std::map<ListDigest, Role> known;
+    const ListDigest digest = digest_of(text_of(metadata));
+    if (const auto found = known.find(digest); found != known.end()) return found->second;
+    if (known.size() == remembered_max) known.clear();
     const Result<Announcement> announcement = decode_metadata(metadata);
-    return announcement ? announcement->role : Role::Unknown;
+    return known[digest] = announcement ? announcement->role : Role::Unknown;
 }
 
 std::string render_snapshot(const std::vector<SnapshotMember>& members,
                             const RoutingMemory& routing) {
     struct Kept {
         const SnapshotMember* member;
-        Announcement announcement;
+        Role role;
     };
     std::vector<Kept> kept;
     for (const SnapshotMember& member : members) {
-        if (!can_be_remembered(member)) continue;
-        kept.push_back({&member, decode_metadata(member.metadata).value_or(Announcement{})});
+        if (can_be_remembered(member)) kept.push_back({&member, role_of(member.metadata)});
     }
     // Balancers first: they are few, and a node rejoins through them.
     std::ranges::sort(kept, {}, [](const Kept& each) {
-        return std::tuple(each.announcement.role != Role::LoadBalancer, each.member->member_name);
+        return std::tuple<bool, const std::string&>(each.role != Role::LoadBalancer,
+                                                    each.member->member_name);
     });
     if (kept.size() > remembered_max) kept.erase(kept.begin() + remembered_max, kept.end());
     Json entries = Json::array();
     Json lists = Json::array();
     std::set<ListDigest> written;
     std::size_t lists_bytes = 0;
-    for (const auto& [member, announcement] : kept) {
-        entries.push_back(to_json(*member, announcement.role));
-        if (!member->list_text || !announcement.rest) continue;
-        if (!written.insert(announcement.rest->digest).second) continue;
+    for (const auto& [member, role] : kept) {
+        entries.push_back(to_json(*member, role));
+        if (!member->list_text) continue;
+        const Result<Announcement> announcement = decode_metadata(member->metadata);
+        if (!announcement || !announcement->rest) continue;
+        if (!written.insert(announcement->rest->digest).second) continue;
         const std::string& text = *member->list_text;
         if (lists_bytes + text.size() > remembered_lists_bytes_max || !ascii::is_printable(text))
             continue;

@@ -42,6 +42,18 @@ TEST(Snapshot, comes_back_whole_with_balancers_first) {
     EXPECT_TRUE(same((*back)[3], members[1]));
 }
 
+TEST(Snapshot, finds_the_role_of_alternating_and_malformed_metadata) {
+    const Bytes backend = encode_metadata(Role::Backend, {}).value().bytes;
+    const Bytes balancer = encode_metadata(Role::LoadBalancer, {}).value().bytes;
+    for (int round = 0; round < 2; ++round) {
+        EXPECT_EQ(role_of(backend), Role::Backend);
+        EXPECT_EQ(role_of(ByteView(backend).first(5)), Role::Unknown);
+        EXPECT_EQ(role_of(balancer), Role::LoadBalancer);
+        EXPECT_EQ(decode_metadata(backend).value().role, Role::Backend);
+        EXPECT_FALSE(decode_metadata(ByteView(backend).first(5)));
+    }
+}
+
 TEST(Snapshot, is_a_text_that_a_person_can_read) {
     EXPECT_EQ(render_snapshot({member("lb", "10.0.0.1", {})}),
               "{\"members\":[{\"address\":\"10.0.0.1\",\"metadata\":\"\",\"name\":\"lb\","
