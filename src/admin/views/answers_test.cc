@@ -63,5 +63,11 @@ TEST(Answers, about_a_site_keep_their_bytes) {
     EXPECT_EQ(json_text(struct_json(parse_struct<SiteView>(view).value())), view);
 }
 
+TEST(SiteView, tells_a_silent_balancer_from_one_that_cannot_be_asked) {
+    EXPECT_TRUE(parse_struct<SiteView>(R"({"balancers":[]})").value().all_reports());
+    const auto silent = parse_struct<SiteView>(R"({"balancers":[],"silent":["lb2"]})");
+    EXPECT_TRUE(silent.value().all_reports().error().message.starts_with("lb2 has not reported"));
+}
+
 }  // namespace
 }  // namespace scrimp::admin

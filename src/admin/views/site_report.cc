@@ -46,6 +46,12 @@ void visit_fields(StructFields& json, SiteView& view) {
     json.required("balancers", view.balancers);
     json.optional("configured", view.configured);
     json.unless_empty("maintenance", view.maintenance);
+    json.unless_empty("silent", view.silent);
+}
+
+Result<std::vector<SiteReport>> SiteView::all_reports() const {
+    if (silent.empty()) return balancers;
+    return fail(silent.front() + " has not reported on the site; run `scrimplb status` there");
 }
 
 }  // namespace scrimp::admin

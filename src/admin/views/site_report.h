@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/https/certificate_plan.h"
+#include "base/result.h"
 #include "service/routing/overruled.h"
 #include "text/struct_fields.h"
 
@@ -57,6 +58,10 @@ struct SiteView {
     std::vector<std::string> configured{};  ///< Digests of this node's applications on the domain.
     /// The lower-case names of the applications that are in maintenance on this node.
     std::vector<std::string> maintenance{};
+    std::vector<std::string> silent{};  ///< The balancers that were asked and did not respond.
+
+    /// Fails if a balancer is silent. Only versions that cannot be asked may lack a report.
+    [[nodiscard]] Result<std::vector<SiteReport>> all_reports() const;
 };
 void visit_fields(StructFields& json, SiteView& view);
 

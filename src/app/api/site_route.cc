@@ -168,7 +168,8 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
         if (sources.backend != nullptr) all->maintenance = names_in_maintenance(*sources.backend);
         const auto take = [all](const std::string& name, const Json* body) {
             auto site = read_answer<admin::SiteReport>(body);
-            if (site) all->balancers.emplace_back(*std::move(site)).balancer = name;
+            if (!site) return all->silent.push_back(name);
+            all->balancers.emplace_back(*std::move(site)).balancer = name;
         };
         calls.call_all(questions, site_topic, take, [all, reply] {
             reply->send({.body = json_text(struct_json(*all)) + "\n"});

@@ -38,6 +38,9 @@ Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
     const auto view = node.view<admin::SiteView>(
         "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
         "&probe=" + std::to_string(probe) + (retries ? "&retry=true" : ""));
+    // Without a balancer's probe, a response from another backend could hide that this one is
+    // blocked.
+    if (probe != 0) return view.and_then(&admin::SiteView::all_reports);
     return view.map([](const admin::SiteView& site) { return site.balancers; });
 }
 
