@@ -46,10 +46,18 @@ const RouteMatcher* current_receiver(const HostRoutes& host, const RouteMatcher&
     return &owner;
 }
 
+/// A path that sets only other options, such as a header, repeats the guard of its directory.
+bool has_own_guard(const HostRoutes& host, const RouteMatcher& file) {
+    const RouteMatcher* const around =
+        file_owner(host, file.path.substr(0, file.path.rfind('/') + 1));
+    return has_guard(file.options()) &&
+           (around == nullptr || !has_same_guard(file.options(), around->options()));
+}
+
 /// `owner` would receive `file`, and `root` serves the top of the build.
-bool takes_data_file(const RouteMatcher& page, std::string_view file, const RouteMatcher& owner,
-                     const RouteMatcher& root) {
-    if (owner.path == file && has_guard(owner.options()) && !page.is_closed()) return false;
+bool takes_data_file(const HostRoutes& host, const RouteMatcher& page, std::string_view file,
+                     const RouteMatcher& owner, const RouteMatcher& root) {
+    if (owner.path == file && has_own_guard(host, owner) && !page.is_closed()) return false;
     if (!is_weaker(page, owner)) return is_weaker(owner, page);
     // The page's own guard replaces the site's, but not one that was set for these files.
     return !allows_strangers(page.options()) &&
@@ -69,8 +77,8 @@ std::map<PathRank, std::set<std::string>> data_files_by_owner(
         for (const std::string& file : page_data_patterns(page.path, page.path.substr(0, slash))) {
             const RouteMatcher* const owner = host.match(file);
             if (may_hold_files_of(owner, page) &&
-                takes_data_file(page, file, *current_receiver(host, page, file, *owner, taken),
-                                *root))
+                takes_data_file(host, page, file,
+                                *current_receiver(host, page, file, *owner, taken), *root))
                 files[owner->path_rank()].insert(file);
         }
     }
