@@ -122,7 +122,7 @@ inline constexpr ProblemKind guards_differ{
 inline constexpr ProblemKind option_superseded{
     "option-superseded", ProblemSeverity::Note,
     "A later change replaces a value in this machine's files",
-    "The option was changed on another machine, and that value applies to the whole site. "
+    "The option was changed on another machine, or a command has replaced this value. "
     "`scrimplb set SITE` shows the values in force. To use another value, run `scrimplb set SITE "
     "KEY VALUE`."};
 

@@ -20,7 +20,6 @@ OptionsDriver::OptionsDriver(Parts parts, std::span<const service::FileValue> kn
                 fmt::format("{:x}", runtime::kernel_seed()), known),
       files_(parts_.live.config().applications) {
     parts_.records.set_changes_listener([this] {
-        record();
         parts_.store();
         announce_changes();
     });
@@ -39,7 +38,7 @@ void OptionsDriver::handle_files() {
     files_ = parts_.live.config().applications;
     parts_.records.set_applications(files_);
     record();
-    if (!parts_.records.changes().in_force().empty()) parts_.store();
+    parts_.store();
 }
 
 /// An announcement passes over all applications, so it is repeated only after a change.
@@ -59,7 +58,6 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
     const service::OptionChanges& changes = parts_.records.changes();
     if (request.action == Read) {
         return parts_.records.refresh(request.planned, [this, reply, &changes] {
-            record();
             reply->send({.body = json_text(struct_json(
                                      plan::OptionsState{changes.all(), recorder_.values()})) +
                                  "\n"});
@@ -68,16 +66,18 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
     const auto is_new = [&changes](const service::FileValue& each) {
         return changes.find(each.place.option) == nullptr;
     };
-    if (changes.is_full() && std::ranges::any_of(request.values, is_new)) {
+    const service::OptionCommand& command = request.command;
+    if (changes.is_full() &&
+        (std::ranges::any_of(command.set, is_new) || !command.imposed.empty())) {
         return reply->send(admin::problem(
             409,
             "this node cannot store changes for further options. Edit the site's files instead, or "
             "remove sites that are no longer served with `scrimplb release`"));
     }
-    if (request.action == Begin) recorder_.begin_command(request.values, files_);
+    if (request.action == Begin) recorder_.begin_command(command);
     if (request.action == Undo) recorder_.undo_command();
     if (request.action == Leave) {
-        recorder_.forget_removed(files_);
+        recorder_.forget_removed();
         std::vector<service::OptionChange> cleared;
         for (const auto& [option, found] : changes.in_force()) {
             if (std::ranges::count(request.ended, option.site) > 0)

@@ -19,11 +19,11 @@ namespace {
 
 constexpr const char* serve_footer =
     "If several machines serve the same domain, requests are load balanced between them.\n"
-    "Running serve again replaces all of the site's options; use `scrimplb set` to change only\n"
-    "one. To give an option several values, repeat its flag or use JSON. To read passwords or\n"
-    "headers from a file, give file:PATH as the value.\n"
-    "Exit status 3 means that the site could not be tested through every balancer, or that you\n"
-    "changed the port and the old port may still be handling requests.\n"
+    "Running serve again replaces all of the site's options, but does not bring back a value that\n"
+    "`scrimplb set` has replaced. To give an option several values, repeat its flag or use JSON.\n"
+    "To read passwords or headers from a file, give file:PATH as the value.\n"
+    "Exit status 3 means that a guard or password is not in force as typed, that the site could\n"
+    "not be tested through every balancer, or that the old port may still be handling requests.\n"
     "Examples:\n"
     "  scrimplb serve shop.example.com 8080 --health-check /healthz\n"
     "  scrimplb serve http://photos.home.arpa 2342 --allow 192.168.1.0/24\n"

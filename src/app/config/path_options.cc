@@ -100,8 +100,11 @@ Result<void> read_path_entries(Json& entries, service::Application& application)
         service::Options options = own;
         for (const auto& [around, said] : by_path) {
             if (service::is_path_within(path, around) ||
-                inherits_from_same_page(path, around, said, options))
-                options = service::apply({said}, options);
+                inherits_from_same_page(path, around, said, options)) {
+                const service::Options outer = options;
+                options = service::apply({said}, outer);
+                service::add_bans(options, outer);
+            }
         }
         options.paths = {path};
         service::inherit_folder_prefix(options, own);

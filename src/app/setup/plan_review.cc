@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "base/sorted.h"
 #include "runtime/loop/timer.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -52,6 +53,21 @@ plan::Proposal proposal_for(std::span<const SiteChange> changes,
             .applications = service::with_paths_apart(std::move(proposed))};
 }
 
+/// A long history could exceed the size of a request, and the balancers already have it.
+plan::Proposal without_known_history(plan::Proposal proposal, const service::OptionChanges& known) {
+    for (service::OptionChange& change : proposal.changes) {
+        const service::OptionInForce* const current = known.find(change.option());
+        if (current == nullptr) continue;
+        for (const auto list :
+             {&service::OptionHistory::replaced, &service::OptionHistory::revoked}) {
+            std::erase_if(change.history.*list, [&](const service::PastDigest& each) {
+                return std::ranges::count(current->change.history.*list, each) > 0;
+            });
+        }
+    }
+    return proposal;
+}
+
 /// Why no balancer has evaluated the proposal, or their evaluations.
 Result<plan::Evaluations> ask_for_evaluations(const plan::Proposal& proposal,
                                               const LocalNode& node) {
@@ -78,14 +94,20 @@ ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service:
     if (machine.recorded) {
         service::ChangeRecorder recorder(printable(machine.facts.node_name), "planned",
                                          *machine.recorded);
-        recorder.begin_command(site.shared, own);
-        proposal.changes = recorder.record(runtime::unix_seconds(), after, machine.facts.changes);
+        const std::set<std::string> names(proposal.names.begin(), proposal.names.end());
+        std::vector<service::Application> files(after.begin(), after.end());
+        std::ranges::copy_if(own, std::back_inserter(files), [&](const service::Application& each) {
+            return !names.contains(each.name.folded()) && std::ranges::count(after, each) == 0;
+        });
+        recorder.begin_command(site.command);
+        proposal.changes = recorder.record(runtime::unix_seconds(), files, machine.facts.changes);
     }
     if (!site.compares_pages) {
         std::ranges::for_each(proposal.applications, remove_pages);
         std::ranges::for_each(proposal.changes, remove_pages, &service::OptionChange::application);
     }
-    const Result<plan::Evaluations> asked = ask_for_evaluations(proposal, node);
+    const Result<plan::Evaluations> asked =
+        ask_for_evaluations(without_known_history(proposal, machine.facts.changes), node);
     plan::Evaluations evaluations = asked.value_or(plan::Evaluations());
     const bool is_fully_checked = plan::is_fully_checked(evaluations);
     if (!is_fully_checked) {
@@ -98,7 +120,17 @@ ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service:
             "rules: " +
             asked.error().message;
     }
-    return {std::move(evaluations), {}, is_fully_checked, std::move(proposal.changes)};
+    service::OptionCommand command = site.command;
+    for (const plan::Evaluation& each : evaluations.balancers)
+        std::ranges::copy(each.replaced, std::back_inserter(command.replaced));
+    sort_and_deduplicate(command.replaced);
+    for (service::OptionChange& each : proposal.changes)
+        service::add_replaced_values(each, command.replaced);
+    return {std::move(evaluations),
+            {},
+            is_fully_checked,
+            std::move(proposal.changes),
+            std::move(command)};
 }
 
 ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChange> changes,
@@ -112,6 +144,14 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     std::vector<service::Application> after;
     for (const SiteChange& change : changes)
         std::ranges::copy(change.after, std::back_inserter(after));
+    for (const plan::LocalApplication& each : machine.facts.applications) {
+        const auto has_path = [&each](const SiteChange& change) {
+            return change.file.path() == each.path;
+        };
+        if (std::ranges::binary_search(proposal.names, each.application.name.folded()) &&
+            std::ranges::none_of(changes, has_path))
+            after.push_back(each.application);
+    }
     ReviewedPlan reviewed = evaluate_proposal(std::move(proposal), after, machine, node, site);
     const plan::Review& review = reviewed.review =
         plan::review_plan(plan.named, reviewed.evaluations);
@@ -119,7 +159,7 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     for (const std::string& line : review.access) command.report("access", line);
     if (review.access.empty() && command.dry_run) command.report("access", "does not change");
     for (const std::string& line : review.unchecked) command.report("unchecked", line);
-    if (site.shared.empty()) return reviewed;
+    if (site.command.set.empty() && site.command.imposed.empty()) return reviewed;
     for (const std::string& line : plan::older_balancer_warnings(reviewed.evaluations))
         command.report("note", line);
     if (!machine.recorded && node.is_running()) {

@@ -18,6 +18,7 @@ struct ReviewedPlan {
     plan::Review review;
     bool is_fully_checked;                         ///< By every balancer.
     std::vector<service::OptionChange> changes{};  ///< The node is expected to record these.
+    service::OptionCommand command{};              ///< The node needs this to record them.
 };
 
 /// The site that the evaluations should describe in more detail. See plan::Proposal.
@@ -25,12 +26,12 @@ struct ReviewedSite {
     std::string domain{};
     std::uint16_t listen_port = 0;  ///< Only a dry run uses the port.
     bool compares_pages = false;    ///< The command sets or unsets an error or maintenance page.
-    std::span<const service::FileValue>
-        shared{};  ///< The values that `set` records for the cluster.
+    service::OptionCommand command{};
 };
 
-/// Adds the option changes that the node would record for the applications `after`, and asks the
-/// balancers. If they cannot evaluate everything, this machine's files are compared too.
+/// Adds the option changes that the node would record for the applications `after`, which must
+/// include all with the proposal's names, and asks the balancers. If they cannot evaluate
+/// everything, this machine's files are compared too.
 [[nodiscard]] ReviewedPlan evaluate_proposal(plan::Proposal proposal,
                                              std::span<const service::Application> after,
                                              const MachineState& machine, const LocalNode& node,

@@ -1,5 +1,7 @@
 #include "app/setup/serve.h"
 
+#include <unistd.h>
+
 #include <utility>
 
 #include "app/setup/balancer_queries.h"
@@ -81,23 +83,31 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     command.report("application", plan->name);
     for (const std::string& note : plan::replaced_on_paths(served, domain))
         command.report("note", note);
-    std::vector<service::FileValue> shared;
-    if (command.shares_options) {
+    const std::vector<service::Application>& before = changes->back().before;
+    if (before.empty() || before.front().domains != served.domains)
         read_shared_options(node.client, *machine, service::SiteKey::all_of(served));
-        if (!machine->recorded && !command.print_only) {
-            return fail("--all-backends needs this machine's node: " +
-                        machine->recorded.error().message);
-        }
-        shared = plan::all_shared_values(served, machine->facts.changes);
+    if (command.shares_options && !machine->recorded && !command.print_only)
+        return fail("--all-backends needs this machine's node: " +
+                    machine->recorded.error().message);
+    // A person at a terminal is asked before a guard is dropped.
+    service::OptionCommand options{.drops_guards =
+                                       command.drop_guards || isatty(STDIN_FILENO) == 1};
+    if (command.shares_options) {
+        options.set = plan::all_shared_values(served, machine->facts.changes);
+    } else {
+        options.served = plan::served_values(served, machine->facts.changes);
     }
     const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command,
-                                                 {domain, served.listen_port, false, shared});
+                                                 {domain, served.listen_port, false, options});
+    const auto dropped = dropped_guards(*changes, machine->facts.changes, reviewed.changes);
+    bool is_weaker = false;
     const auto check_options = [&](const std::vector<admin::SiteReport>& reports) {
         return plan::check_served_options(served, domain, command.drop_guards, reports)
-            .map([&](const plan::ServedOptions& options) {
+            .map([&](const plan::ServedOptions& found) {
+                is_weaker = found.is_weaker;
                 if (command.dry_run)
-                    return report_differences({.warnings = options.warnings}, {}, command);
-                report_differences(options, dropped_guards(*changes), command);
+                    return report_differences({.warnings = found.warnings}, {}, command);
+                report_differences(found, dropped, command);
             });
     };
     return apply_site_command({.verb = plan::SiteVerb::Serve,
@@ -109,8 +119,9 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
                                .application = &served,
                                .probes_site = true,
                                .check_options = check_options,
-                               .shared = shared},
-                              node, command);
+                               .dropped = dropped},
+                              node, command)
+        .map([&is_weaker](int status) { return is_weaker ? exit_degraded : status; });
 }
 
 }  // namespace scrimp::app

@@ -43,19 +43,35 @@ std::vector<std::string> awaited_names(const service::Application& selected,
     return names;
 }
 
-std::vector<service::FileValue> values_to_share(const plan::SetPlan& plan,
-                                                const std::vector<SiteChange>& changes,
-                                                const plan::MachineFacts& facts) {
-    std::vector<service::FileValue> values;
+Result<service::OptionCommand> command_for(const plan::SetPlan& plan,
+                                           const std::vector<SiteChange>& changes,
+                                           const MachineState& machine) {
+    service::OptionCommand command;
     for (const auto& [instance, path, key] : plan.assignments) {
         const auto change = std::ranges::find(
             changes, instance->path, [](const SiteChange& each) { return each.file.path(); });
-        std::ranges::move(
-            plan::shared_values(instance->application, change->after.at(instance->index), path, key,
-                                facts.changes),
-            std::back_inserter(values));
+        const service::Application& before = instance->application;
+        if (!plan.labelled.contains(instance)) {
+            std::ranges::move(plan::shared_values(before, change->after.at(instance->index), path,
+                                                  key, machine.facts.changes),
+                              std::back_inserter(command.set));
+            continue;
+        }
+        if (!machine.recorded) {
+            return fail("a container's site can only be changed through this machine's node: " +
+                        machine.recorded.error().message);
+        }
+        const Result<ApplicationList> read = read_planned_file({{plan.labelled.at(instance)}});
+        if (!read) return tl::unexpected(read.error());
+        const service::Application& after = read->applications.front();
+        for (const service::FileValue& each :
+             plan::shared_values(before, after, path, key, machine.facts.changes)) {
+            command.imposed.push_back(service::change_from_file(after, each.place));
+            command.replaced.emplace_back(service::file_value(before, each.place))
+                .place.option.site.domain.clear();
+        }
     }
-    return values;
+    return command;
 }
 
 /// Lists the options for which a balancer applies its own value, or that of another backend's file.
@@ -99,15 +115,17 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     const bool sets_page = std::ranges::any_of(service::file_keys(), [&](std::string_view key) {
         return request.options.contains(std::string(key));
     });
-    const std::vector<service::FileValue> shared = values_to_share(*plan, *changes, machine->facts);
+    const auto options = command_for(*plan, *changes, *machine);
+    if (!options) return tl::unexpected(options.error());
     const ReviewedPlan reviewed =
         review_changes(*plan, *changes, *machine, node, command,
-                       {domain, after.listen_port, sets_page && command.dry_run, shared});
+                       {domain, after.listen_port, sets_page && command.dry_run, *options});
     const auto check_options = [&](const std::vector<admin::SiteReport>& reports) -> Result<void> {
         Result<void> applied = plan::check_set_options(selection, after, request.options, reports);
         if (command.dry_run) return applied;
         if (!applied) return fail(applied.error().message + ". This machine keeps the change");
-        const std::vector<std::string> dropped = dropped_guards(*changes);
+        const std::vector<std::string> dropped =
+            dropped_guards(*changes, machine->facts.changes, reviewed.changes);
         if (!dropped.empty()) command.report("dropped", shortened_list(dropped));
         return {};
     };
@@ -119,8 +137,7 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
                                .changes = *changes,
                                .application = &after,
                                .probes_site = request.affects_connection(),
-                               .check_options = check_options,
-                               .shared = shared},
+                               .check_options = check_options},
                               node, command);
 }
 

@@ -7,6 +7,7 @@
 
 #include "app/config/fields.h"
 #include "plan/sites/dropped_guards.h"
+#include "service/routing/changed_applications.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -76,10 +77,15 @@ Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
     return changes;
 }
 
-std::vector<std::string> dropped_guards(std::span<const SiteChange> changes) {
+std::vector<std::string> dropped_guards(std::span<const SiteChange> changes,
+                                        const service::OptionChanges& known,
+                                        std::span<const service::OptionChange> recorded) {
+    service::OptionChanges planned = known;
+    planned.merge(recorded);
     std::vector<std::string> dropped;
     for (const SiteChange& change : changes) {
-        std::ranges::move(plan::dropped_guards(change.before, change.after),
+        std::ranges::move(plan::dropped_guards(effective_applications(change.before, known),
+                                               effective_applications(change.after, planned)),
                           std::back_inserter(dropped));
     }
     return dropped;

@@ -32,7 +32,10 @@ struct SiteChange {
 [[nodiscard]] Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
                                                               const MachineState& machine);
 
-/// The guards that the changes remove from their own files, as "basic-auth of vault.example".
-[[nodiscard]] std::vector<std::string> dropped_guards(std::span<const SiteChange> changes);
+/// The guards that the changes remove from their own files, as "basic-auth of vault.example". The
+/// option changes `known` apply before, and `recorded` too afterwards.
+[[nodiscard]] std::vector<std::string> dropped_guards(
+    std::span<const SiteChange> changes, const service::OptionChanges& known = {},
+    std::span<const service::OptionChange> recorded = {});
 
 }  // namespace scrimp::app

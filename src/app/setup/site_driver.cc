@@ -33,8 +33,7 @@ plan::ApplyPlan apply_plan_for(const SiteCommand& site, bool switches_target,
     if (command.dry_run) plan.mode = plan::ApplyMode::DryRun;
     if (command.print_only) plan.mode = plan::ApplyMode::Print;
     const service::OptionChanges& known = site.machine.facts.changes;
-    plan.records_changes =
-        site.machine.recorded && !(site.shared.empty() && known.in_force().empty());
+    plan.records_changes = site.machine.recorded.has_value();
     service::OptionChanges planned = known;
     planned.merge(site.reviewed.changes);
     for (const SiteChange& change : site.changes) {
@@ -126,8 +125,8 @@ class SiteDriver {
                 // The real command would wait for the site until its timeout.
                 return finish({.result = predict(), .is_delay = true});
             case BeginRecording:
-                return finish(
-                    {post_options(client, {plan::OptionsRequest::Action::Begin, site_.shared})});
+                return finish({post_options(
+                    client, {plan::OptionsRequest::Action::Begin, site_.reviewed.command})});
             case LeaveSites:
                 return finish(leave_sites());
             case UndoRecording:
@@ -171,10 +170,8 @@ class SiteDriver {
     }
 
     [[nodiscard]] Result<void> confirm() const {
-        const bool replaces = site_.verb == plan::SiteVerb::Serve;
-        const auto dropped = replaces ? dropped_guards(site_.changes) : std::vector<std::string>();
         const auto confirmed =
-            confirm_changes(site_.verb, site_.reviewed.review, dropped, command_);
+            confirm_changes(site_.verb, site_.reviewed.review, site_.dropped, command_);
         return confirmed && removes() ? site_.removal.check() : confirmed;
     }
 

@@ -36,7 +36,7 @@ struct SiteCommand {
     /// Checks the balancers' reports after the change. A dry run passes their predictions.
     std::function<Result<void>(const std::vector<admin::SiteReport>&)> check_options{};
     RemovalSteps removal{};
-    std::vector<service::FileValue> shared{};  ///< See ReviewedSite::shared.
+    std::vector<std::string> dropped{};  ///< The guards that `serve` removes.
 };
 
 /// Returns the exit status.

@@ -69,8 +69,9 @@ void show_changes(std::span<const SiteChange> changes, const CommandOptions& com
 Result<void> write_change(const SiteChange& change, gid_t group, const CommandOptions& command) {
     const ManagedFile& file = change.file;
     if (!change.changes_file()) {
-        command.report("unchanged",
-                       file.path() + (file.is_edited() ? ", which was edited by hand" : ""));
+        const bool is_by_hand =
+            file.is_edited() && !is_container_file(parse_json(file.text()).value_or(Json()));
+        command.report("unchanged", file.path() + (is_by_hand ? ", which was edited by hand" : ""));
         return {};
     }
     // write() keeps a copy of an edited file in any case.

@@ -85,10 +85,10 @@ std::vector<Rejection> new_rejections(const service::Registry& before,
             refusal.application.empty()
                 ? !proposal.applications.empty()
                 : std::ranges::count(proposal.names, lower(refusal.application)) > 0;
+        const bool is_old = std::ranges::binary_search(before.refusals(), refusal);
         if (refusal.member_name == member && !refusal.is_served && is_proposed &&
-            (proposal.lists_all_rejections ||
-             !std::ranges::binary_search(before.refusals(), refusal)))
-            rejections.push_back({refusal.application, refusal.reason, refusal.kind});
+            (proposal.lists_all_rejections || !is_old))
+            rejections.push_back({refusal.application, refusal.reason, refusal.kind, is_old});
     }
     return rejections;
 }
@@ -138,8 +138,14 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
         return {.unchecked = "it does not know this machine's applications yet",
                 .applies_changes = true};
     }
-    const auto after =
-        registry.simulate(member, with_proposal(current, proposal), proposal.changes);
+    std::vector<service::FileValue> replaced = before->values_replaced_by(proposal.changes);
+    std::vector<service::OptionChange> changes = proposal.changes;
+    for (service::OptionChange& each : changes) {
+        if (const auto* const known = registry.changes().find(each.option()))
+            each.history.add(known->change.history);
+        service::add_replaced_values(each, replaced);
+    }
+    const auto after = registry.simulate(member, with_proposal(current, proposal), changes);
     const service::RoutingTable table_before = before->guarded_table();
     const service::RoutingTable table_after = after->guarded_table();
     const std::string name = printable(member);
@@ -147,6 +153,7 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
         compare_views({service::RouteIndex(table_before), before->backends()},
                       {service::RouteIndex(table_after), after->backends()}, name, proposal);
     evaluation.applies_changes = true;
+    evaluation.replaced = std::move(replaced);
     evaluation.ended = ending_sites(*before, *after);
     evaluation.dependents = dependent_sites(table_after, proposal);
     evaluation.rejections = new_rejections(*before, *after, name, proposal);

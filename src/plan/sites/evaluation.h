@@ -10,6 +10,7 @@
 
 #include "service/application/application.h"
 #include "service/application/refusal_kind.h"
+#include "service/routing/change_recorder.h"
 #include "service/routing/overruled.h"
 #include "service/routing/policy.h"
 #include "service/routing/site_key.h"
@@ -74,6 +75,7 @@ struct Rejection {
     std::string application{};
     std::string reason{};
     service::RefusalKind kind = service::RefusalKind::Other;  ///< Not sent.
+    bool is_old = false;  ///< The application is also rejected without the change.
 };
 
 /// A login service that the change takes away, and one of the sites that need it.
@@ -108,6 +110,7 @@ struct Evaluation {
     std::vector<Bypass> neighbors{};     ///< See find_neighbors().
     /// The first login_sites() that use a proposed application for authentication.
     std::vector<service::Application> dependents{};
+    std::vector<service::FileValue> replaced{};  ///< See service::OptionCommand::replaced.
 };
 void visit_fields(StructFields& json, Evaluation& evaluation);
 

@@ -2,6 +2,7 @@
 #include "plan/sites/evaluation.h"
 #include "service/application/metadata.h"
 #include "service/routing/change_records.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::plan {
 
@@ -61,6 +62,7 @@ static void visit_fields(StructFields& json, Bypass& bypass) {
 static void visit_fields(StructFields& json, Rejection& rejection) {
     json.required("application", rejection.application);
     json.required("reason", rejection.reason, any_text);
+    json.unless_empty("old", rejection.is_old);
     rejection.reason = printable_message(rejection.reason, evaluated_sentence.chars);
 }
 
@@ -89,6 +91,7 @@ void visit_fields(StructFields& json, Evaluation& evaluation) {
     json.unless_empty("ended", evaluation.ended, evaluated_list);
     json.unless_empty("neighbors", evaluation.neighbors, evaluated_list);
     visit_applications(json, "dependents", evaluation.dependents, false);
+    json.unless_empty("replaced", evaluation.replaced, {.entries = service::remembered_sites_max});
 }
 
 void visit_fields(StructFields& json, Evaluations& evaluations) {

@@ -9,9 +9,6 @@
 #include "plan/hints/words.h"
 #include "plan/sites/selection.h"
 #include "plan/sites/shared_options.h"
-#include "service/application/local.h"
-#include "service/application/options_json.h"
-#include "service/application/single_option.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
@@ -21,34 +18,13 @@ namespace {
 
 constexpr std::size_t listing_columns = 100;
 
-OptionValues announced_values(const service::Options& options) {
-    const Json object = service::options_object(options);
-    OptionValues values;
-    for (const auto& [key, value] : object.items()) values.emplace(key, value);
-    return values;
-}
-
 /// The entry in the application's file. A container or the main file has no such entry, so the
 /// result is made from what the application announces.
 ApplicationEntry listed_entry(const LocalApplication& local, const MachineFacts& facts) {
     const auto file = facts.files.find(local.path);
     if (file != facts.files.end() && file->second.contents)
         return file->second.contents->entries.at(local.index);
-    const service::Application& application = local.application;
-    ApplicationEntry entry{announced_values(*application.options)};
-    if (service::uses_port(*application.options))
-        set_value(entry.values, file_key::application_port, application.application_port);
-    for (const service::Domain& domain : application.domains)
-        entry.values[std::string(file_key::domains)].push_back(domain.text());
-    for (const service::Options& each : *application.path_options) {
-        OptionValues own = announced_values(each);
-        std::erase_if(own, [&entry](const auto& option) {
-            return option.first == service::option_key::paths ||
-                   option.second == value_of(entry.values, option.first);
-        });
-        entry.paths.push_back({each.paths.front(), std::move(own)});
-    }
-    return entry;
+    return announced_entry(local.application);
 }
 
 /// The value as the arguments of `set`.
@@ -105,17 +81,17 @@ std::map<std::string, Origins> show_in_force(const service::Application& applica
     std::map<std::string, Origins> origins;
     for (const PlacedChange& each : changes_of(application, domain, changes)) {
         const auto& [change, conflicting, rejects_everybody] = *each.in_force;
-        const bool is_superseded =
-            service::file_value(application, {change.option(), !each.path.empty()}).digest !=
-            service::file_value(change.application, {change.option()}).digest;
+        // A removal applies only to the values that were removed.
+        const service::FileOption place{change.option(), !each.path.empty()};
+        if (change.is_unset() &&
+            change.applied_to(change_from_file(application, place).value()) != service::Options())
+            continue;
         std::string& origin = origins[each.path][change.key];
         origin = fmt::format("  # {} {}", change.is_unset() ? "unset" : "set", change.origin());
         if (!conflicting.empty())
             origin += "; conflicting changes on " + shortened_list(conflicting);
         if (rejects_everybody) origin += " reject every client";
-        if (!is_superseded) continue;
-        origin += "; supersedes this machine's file";
-        write_in_force(each, entry);
+        if (write_in_force(application, each, entry)) origin += "; supersedes this machine's file";
     }
     return origins;
 }
@@ -139,7 +115,10 @@ std::string unset_keys(const OptionValues& values, std::span<const KeySpec> keys
 
 std::string how_to_change(const LocalApplication& local, const std::string& site) {
     if (local.source == LocalApplication::Source::Container)
-        return "To change an option, set the container's label scrimplb.KEY.\n";
+        return fmt::format(
+            "To change an option, set the container's label scrimplb.KEY, or run: scrimplb set {} "
+            "KEY VALUE\n",
+            shell_quoted(site));
     if (local.source == LocalApplication::Source::MainFile)
         return fmt::format("To change an option, edit {} and run `scrimplb reload`.\n", local.path);
     return fmt::format(

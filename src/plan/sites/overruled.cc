@@ -59,7 +59,10 @@ Result<void> check_not_overruled(const Selection& selection,
                                   ? option.path == selection.path
                                   : service::is_at(application, application.listen_port,
                                                    application.domains.front(), option.path);
-        if (is_there && options.contains(option.key))
+        // `set` leaves a container's label as it is.
+        const bool is_label = !option.changed.empty() && selection.instances.front()->source ==
+                                                             LocalApplication::Source::Container;
+        if (is_there && options.contains(option.key) && !is_label)
             return fail((selection.is_inner ? source_of_rule(each, all) : each).sentence);
     }
     return {};
@@ -96,8 +99,9 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
     }
     if (!option.machines.empty()) {
         return fmt::format(
-            "{} of {} is not the same on {}, so this machine's value is not applied. Use `scrimplb "
-            "set` or `unset` to set the same value on all machines that serve the site",
+            "{0} of {1} is not the same on {2}, so this machine's value is not applied. Use "
+            "`scrimplb "
+            "set {1} {0} VALUE` or `scrimplb unset {1} {0}` to change it for all of them",
             option.key, site, shortened_list(option.machines));
     }
     if (!service::is_access_key(option.key)) {
@@ -127,7 +131,8 @@ Result<ServedOptions> check_served_options(const service::Application& served,
             service::is_access_key(option.key) &&
             service::is_at(served, served.listen_port, served.domains.front(), option.path);
         if (guards_site && drops_guards) return fail(sentence);
-        if (!option.changed.empty() && service::is_access_key(option.key)) {
+        result.is_weaker |= option.is_weaker;
+        if (option.is_weaker || (!option.changed.empty() && service::is_access_key(option.key))) {
             result.warnings.push_back(sentence);
         } else {
             result.notes.push_back(sentence);

@@ -25,7 +25,8 @@ struct ServedOptions {
     std::vector<std::string> notes{};  ///< A sentence for each option that is overruled.
     bool is_guarded = false;           ///< The site has a guard from any machine.
     std::vector<std::string>
-        warnings{};  ///< Superseded guards are listed here instead of in `notes`.
+        warnings{};          ///< Superseded guards are listed here instead of in `notes`.
+    bool is_weaker = false;  ///< The site is less protected than typed, or lacks a new password.
 };
 
 /// For `serve`, an overruled option is an error only if it is a guard and `drops_guards` is set.

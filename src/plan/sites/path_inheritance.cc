@@ -18,11 +18,7 @@ bool is_header_key(std::string_view key) {
            key == service::option_key::response_headers;
 }
 
-bool is_merged_key(std::string_view key) {
-    return key == service::option_key::deny || is_header_key(key);
-}
-
-/// The value in its canonical form: a list of networks, or an object of headers.
+/// Returns the headers in their canonical form, which is an object.
 Result<Json> canonical_value(const std::string& key, const Json& value) {
     Json object{{key, value}};
     return service::spell_options(object)
@@ -38,14 +34,10 @@ const Json* find_header_member(const Json& headers, std::string_view name) {
     return nullptr;
 }
 
-/// Adds the inherited networks or headers to a path's own.
+/// Adds the inherited headers to a path's own.
 Json merged_with(Json own, const Json& inherited) {
     for (const auto& [name, value] : inherited.items()) {
-        if (own.is_array()) {
-            if (std::ranges::count(own, value) == 0) own.push_back(value);
-        } else if (find_header_member(own, name) == nullptr) {
-            own[name] = value;
-        }
+        if (find_header_member(own, name) == nullptr) own[name] = value;
     }
     return own;
 }
@@ -64,32 +56,6 @@ std::string_view parent_of(std::string_view path) {
     return path.substr(0, path.rfind('/'));
 }
 
-/// The entries of `list` that are in `other`, or those that are not.
-std::vector<std::string> filtered(const Json& list, const Json& other, bool is_in_other) {
-    std::vector<std::string> entries;
-    for (const Json& each : list) {
-        if ((std::count(other.begin(), other.end(), each) > 0) == is_in_other)
-            entries.push_back(each.get<std::string>());
-    }
-    return entries;
-}
-
-/// A file does not record whether a path's ban was copied from the site or was also set for the
-/// path. So a ban that is lifted around a path is kept there, and this note says how to lift it.
-/// Returns an empty string if the path has none of the lifted bans.
-std::string kept_bans_note(const std::string& site, const Json& own, const Json& before,
-                           const Json& after) {
-    const Json lifted = filtered(before, after, false);
-    const std::vector<std::string> kept = filtered(own, lifted, true);
-    if (kept.empty()) return "";
-    const std::vector<std::string> rest = filtered(filtered(own, lifted, false), after, false);
-    std::string command = fmt::format("scrimplb {} {} deny", rest.empty() ? "unset" : "set", site);
-    for (const std::string& network : rest) command.append(" ").append(network);
-    return fmt::format(
-        "{} still denies {}, because it has its own deny list. To lift the ban there too, run: {}",
-        site, shortened_list(kept), command);
-}
-
 /// Brings the change of `key` at `path` to the paths within it that have their own value.
 void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
                         const std::string& domain, const std::string& path, const std::string& key,
@@ -104,29 +70,14 @@ void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
     for (PathEntry* const each : inner) {
         Json own = value_of(each->values, key);
         const Json& inherited = effective_value(entry, parent_of(each->path), key);
-        if (is_header_key(key))
+        if (is_header_key(key)) {
             own = without_copies(own, effective_value(before, parent_of(each->path), key));
-        if (is_merged_key(key)) own = merged_with(own, inherited);
-        set_value(each->values, key, own.empty() ? Json() : own);
-        std::string note;
-        if (key == service::option_key::deny) {
-            note = kept_bans_note(domain + each->path, own, effective_value(before, path, key),
-                                  effective_value(entry, path, key));
+            own = merged_with(own, inherited);
+            set_value(each->values, key, own.empty() ? Json() : own);
+        } else if (own != inherited) {
+            notes.push_back(fmt::format("{}{} keeps its own {}", domain, each->path, key));
         }
-        if (note.empty() && !is_header_key(key) && own != inherited)
-            note = fmt::format("{}{} keeps its own {}", domain, each->path, key);
-        if (!note.empty()) notes.push_back(std::move(note));
     }
-}
-
-template <class Value, class Name>
-void add_replaced(const std::vector<Value>& around, const std::vector<Value>& own, Name name_of,
-                  const std::string& sentence, std::vector<std::string>& notes) {
-    std::vector<std::string> missing;
-    for (const Value& each : around) {
-        if (std::ranges::count(own, name_of(each), name_of) == 0) missing.push_back(name_of(each));
-    }
-    if (!missing.empty()) notes.push_back(sentence + shortened_list(missing));
 }
 
 }  // namespace
@@ -145,7 +96,7 @@ Result<void> set_option(ApplicationEntry& entry, const std::string& domain, cons
                         const std::string& key, const Json& value,
                         std::vector<std::string>& notes) {
     const ApplicationEntry before = entry;
-    const bool is_merged = is_merged_key(key) && !value.is_null();
+    const bool is_merged = is_header_key(key) && !value.is_null();
     const Result<Json> given = is_merged ? canonical_value(key, value) : value;
     if (!given) return tl::unexpected(given.error());
     if (path.empty()) {
@@ -171,20 +122,21 @@ Result<void> set_option(ApplicationEntry& entry, const std::string& domain, cons
 
 std::vector<std::string> replaced_on_paths(const service::Application& application,
                                            const std::string& domain) {
-    const auto header_name = [](const service::Header& header) { return header.name; };
-    const auto network_text = [](const Network& network) { return network.text(); };
     const service::Options& site = *application.options;
     std::vector<std::string> notes;
     for (const service::Options& own : *application.path_options) {
-        const auto sentence = [&](std::string_view key) {
-            return fmt::format("{}{} overrides the site's {}, so it does not inherit ", domain,
-                               own.paths.front(), key);
+        const auto compare = [&](auto headers, std::string_view key) {
+            std::vector<std::string> missing;
+            for (const service::Header& each : site.*headers) {
+                if (std::ranges::count(own.*headers, each.name, &service::Header::name) == 0)
+                    missing.push_back(each.name);
+            }
+            if (missing.empty()) return;
+            notes.push_back(fmt::format("{}{} overrides the site's {}, so it does not inherit {}",
+                                        domain, own.paths.front(), key, shortened_list(missing)));
         };
-        add_replaced(site.deny, own.deny, network_text, sentence(service::option_key::deny), notes);
-        add_replaced(site.request_headers, own.request_headers, header_name,
-                     sentence(service::option_key::request_headers), notes);
-        add_replaced(site.response_headers, own.response_headers, header_name,
-                     sentence(service::option_key::response_headers), notes);
+        compare(&service::Options::request_headers, service::option_key::request_headers);
+        compare(&service::Options::response_headers, service::option_key::response_headers);
     }
     return notes;
 }

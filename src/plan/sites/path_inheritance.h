@@ -1,8 +1,7 @@
 // Changes an option of a site, or of a path within the site.
 //
-// In a file, a path's value replaces the site's value for the same key. For bans and headers that
-// would silently lift the site's ban or drop its security headers. So these functions copy the
-// site's entries to the path, and keep the copies up to date.
+// In a file, a path's headers replace the site's, which would silently drop its security headers.
+// So these functions copy the site's headers to the path, and keep the copies up to date.
 #pragma once
 
 #include <string>
@@ -26,7 +25,7 @@ namespace scrimp::plan {
                                       const std::string& path, const std::string& key,
                                       const Json& value, std::vector<std::string>& notes);
 
-/// A sentence for each path whose own bans or headers lack some of those around it.
+/// A sentence for each path whose own headers lack some of those around it.
 [[nodiscard]] std::vector<std::string> replaced_on_paths(const service::Application& application,
                                                          const std::string& domain);
 

@@ -14,6 +14,7 @@
 #include "service/application/local.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
+#include "service/application/single_option.h"
 #include "service/routing/places.h"
 #include "text/json_fields.h"
 #include "text/text_format.h"
@@ -57,7 +58,8 @@ class SetPlanner {
         }
         for (const LocalApplication* const each : changed_) drop_borrowed_values(*each);
         for (FileEdit& edit : plan_.edits) {
-            if (facts_.files.at(edit.path).contents == edit.contents)
+            if (edit.action == FileEdit::Action::Update &&
+                facts_.files.at(edit.path).contents == edit.contents)
                 edit.action = FileEdit::Action::Keep;
         }
         note_other_sites();
@@ -94,11 +96,7 @@ class SetPlanner {
     /// The application's entry in the plan's copy of its file.
     Result<ApplicationEntry*> entry_of(const LocalApplication& local) {
         const std::string site = service::site_text(local.application, selection_.domain, "");
-        if (local.source == LocalApplication::Source::Container) {
-            return fail(fmt::format("{} belongs to a container. Change its label scrimplb.{}", site,
-                                    request_.options.empty() ? file_key::application_port
-                                                             : request_.options.begin()->first));
-        }
+        if (local.source == LocalApplication::Source::Container) return labelled_entry(local, site);
         if (local.source == LocalApplication::Source::MainFile) {
             return fail(
                 fmt::format("{} is defined in {}. Edit that file, then run `scrimplb reload`", site,
@@ -115,6 +113,40 @@ class SetPlanner {
         return &entry;
     }
 
+    /// Only a label can change the options that describe one backend.
+    Result<ApplicationEntry*> labelled_entry(const LocalApplication& local,
+                                             const std::string& site) {
+        const auto own = std::ranges::find_if(
+            request_.options, [](const auto& each) { return !service::is_shared_key(each.first); });
+        if (request_.target || own != request_.options.end()) {
+            return fail(fmt::format("{} belongs to a container. Change its label scrimplb.{}", site,
+                                    request_.target ? file_key::application_port : own->first));
+        }
+        if (selection_.is_inner && !local.application.options->client_ca.empty())
+            return fail(site + " has client-ca, so its paths cannot have options of their own");
+        if (std::ranges::count(plan_.edits, local.path, &FileEdit::path) == 0)
+            plan_.edits.push_back({FileEdit::Action::Keep, local.path});
+        plan_.notes.push_back(site +
+                              " belongs to a container, so this change overrides its labels");
+        changed_.insert(&local);
+        return &plan_.labelled.try_emplace(&local, entry_in_force(local)).first->second;
+    }
+
+    [[nodiscard]] ApplicationEntry stored_entry(const LocalApplication& local) const {
+        if (local.source != LocalApplication::Source::Container)
+            return facts_.files.at(local.path).contents->entries.at(local.index);
+        const service::Application& application = local.application;
+        ApplicationEntry entry = announced_entry(application);
+        entry.update({{std::string(file_key::name), application.name.text()},
+                      {std::string(file_key::listen_port), application.listen_port},
+                      {std::string(file_key::protocol), name_of(application.protocol)}});
+        for (const std::string_view key : service::file_keys()) {
+            set_value(entry.values, key, nullptr);
+            for (PathEntry& each : entry.paths) set_value(each.values, key, nullptr);
+        }
+        return entry;
+    }
+
     /// A command starts from the values in force for the keys that it changes. A site that moves
     /// takes all of them along, because changes belong to the previous domain, port and path.
     [[nodiscard]] ApplicationEntry entry_in_force(const LocalApplication& local) const {
@@ -122,7 +154,7 @@ class SetPlanner {
         const bool moves = typed.contains(file_key::domains) ||
                            typed.contains(file_key::listen_port) ||
                            typed.contains(service::option_key::paths);
-        ApplicationEntry entry = facts_.files.at(local.path).contents->entries.at(local.index);
+        ApplicationEntry entry = stored_entry(local);
         for (const PlacedChange& each :
              changes_of(local.application, selection_.domain, facts_.changes)) {
             const service::OptionChange& latest = each.in_force->change;
@@ -135,7 +167,7 @@ class SetPlanner {
                                      (own != entry.paths.end() && own->values.contains(latest.key));
             if ((moves || (typed.contains(latest.key) && is_affected)) && !needs_file &&
                 each.in_force->conflicting.empty())
-                write_in_force(each, entry);
+                write_in_force(local.application, each, entry);
         }
         return entry;
     }
@@ -144,8 +176,7 @@ class SetPlanner {
     /// that lacked them, because a later `serve` would remove them for the whole cluster.
     void drop_borrowed_values(const LocalApplication& local) {
         if (!selection_.is_inner) return;
-        const ApplicationEntry& stored =
-            facts_.files.at(local.path).contents->entries.at(local.index);
+        const ApplicationEntry stored = stored_entry(local);
         ApplicationEntry& entry = **entry_of(local);
         for (const auto& [path, found] :
              changes_of(local.application, selection_.domain, facts_.changes)) {
@@ -247,8 +278,9 @@ class SetPlanner {
         for (const auto& [key, value] : request_.options) {
             if (!restricts_access(key) || value.is_null()) continue;
             for (const LocalApplication* const instance : twin.instances) {
-                const bool is_editable = facts_.files.contains(instance->path) &&
-                                         facts_.files.at(instance->path).contents;
+                const bool is_editable = instance->source == LocalApplication::Source::Container ||
+                                         (facts_.files.contains(instance->path) &&
+                                          facts_.files.at(instance->path).contents);
                 if (is_editable && !follows(*instance, twin, key)) continue;
                 const std::string site =
                     service::site_text(instance->application, twin.domain, twin.path);

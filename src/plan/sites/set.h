@@ -1,6 +1,7 @@
 // Plans `scrimplb set` and `scrimplb unset` for a site: some options change, and the rest is kept.
 #pragma once
 
+#include <map>
 #include <optional>
 
 #include "base/result.h"
@@ -30,6 +31,8 @@ struct SetPlan : SitePlan {
         std::string key;
     };
     std::vector<Assignment> assignments{};
+    /// The changed entries of containers. Their file is kept, and only the changes are recorded.
+    std::map<const LocalApplication*, ApplicationEntry> labelled{};
     Selection selection{};  ///< Its first instance is in the file of the first edit.
 };
 

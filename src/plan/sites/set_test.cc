@@ -91,8 +91,9 @@ TEST(SetPlanner, fails_if_a_typed_part_matches_nothing) {
         {{{"a", with()}}, "a.x,b.x", set_office, {{"error", "different sites"}}},
         {{{"a", with(office)}}, "a.x/admin", "{'allow':null}", {{"error", "inherits allow"}}},
         {{{"a", with()}}, "a.x/admin", "81", {{"error", "scrimplb serve a.x/admin 81"}}},
-        {{{"a", with()}}, "a.x/admin", "{'deny':'nobody'}", {{"error", "deny"}}},
-        {{{"container", with()}}, "a.x", set_office, {{"error", "label scrimplb.allow"}}},
+        {{{"a", with()}}, "a.x/admin", "{'request-headers':7}", {{"error", "request-headers"}}},
+        {{{"container", with()}}, "a.x", set_office, {{"container", "keep"}}},
+        {{{"container", with()}}, "a.x", "{'weight':5}", {{"error", "label scrimplb.weight"}}},
         {{{"main", with()}}, "a.x", set_office, {{"error", "is defined in /d/main.json"}}},
         {{{"broken", with()}}, "a.x", set_office, {{"error", "it is broken"}}},
     });
@@ -156,16 +157,19 @@ TEST(SetPlanner, gives_a_new_guard_to_the_twin) {
         {{{"a", with()}, {"container", twin_with()}},
          "a.x",
          set_office,
+         {{"a", with(office)}, {"container", "keep"}}},
+        {{{"a", with()}, {"main", twin_with()}},
+         "a.x",
+         set_office,
          {{"error", "http://a.x reaches the same application"}}},
     });
 }
 
-TEST(SetPlanner, keeps_the_headers_and_bans_of_the_site_on_a_path) {
+TEST(SetPlanner, copies_the_headers_of_the_site_to_a_path_but_not_its_bans) {
     const std::string policy = "'response-headers':{'x-a':'1'}";
     const std::string copied =
         policy + "," + admin_with("'response-headers':{'x-a':'1','x-b':'2'}");
-    const std::string banned =
-        "'deny':['1.0.0.0/8']," + admin_with("'deny':['2.0.0.0/8','1.0.0.0/8']");
+    const std::string banned = "'deny':['1.0.0.0/8']," + admin_with("'deny':['2.0.0.0/8']");
     expect_all({
         {{{"a", with(policy)}},
          "a.x/admin",
@@ -186,12 +190,12 @@ TEST(SetPlanner, keeps_the_headers_and_bans_of_the_site_on_a_path) {
          {{"a", with(admin_with("'response-headers':{'x-b':'2'}"))}}},
         {{{"a", with("'deny':['1.0.0.0/8']")}},
          "a.x/admin",
-         "{'deny':'2.0.0.0/8'}",
+         "{'deny':['2.0.0.0/8']}",
          {{"a", with(banned)}}},
         {{{"a", with(admin_with("'deny':['2.0.0.0/8']"))}},
          "a.x",
-         "{'deny':'1.0.0.0/8'}",
-         {{"a", with(banned)}}},
+         "{'deny':['1.0.0.0/8']}",
+         {{"a", with(banned)}, {"note", "a.x/admin keeps its own deny"}}},
         {{{"a", with(admin_with(ann))}},
          "a.x",
          std::string("{") + bob + "}",
@@ -200,38 +204,13 @@ TEST(SetPlanner, keeps_the_headers_and_bans_of_the_site_on_a_path) {
     });
 }
 
-TEST(SetPlanner, says_how_to_lift_a_ban_that_a_path_keeps) {
-    const std::string ban = "'deny':['1.0.0.0/8']";
-    const std::string both = admin_with("'deny':['2.0.0.0/8','1.0.0.0/8']");
-    const std::string all = admin_with("'deny':['2.0.0.0/8','1.0.0.0/8','3.0.0.0/8']");
-    const std::string lift = "run: scrimplb set a.x/admin deny 2.0.0.0/8";
-    expect_all({
-        {{{"a", with(ban + "," + both)}},
-         "a.x",
-         "{'deny':null}",
-         {{"a", with(both)}, {"note", "a.x/admin still denies 1.0.0.0/8,"}, {"note", lift}}},
-        {{{"a", with(ban + "," + both)}},
-         "a.x",
-         "{'deny':'3.0.0.0/8'}",
-         {{"a", with("'deny':['3.0.0.0/8']," + all)}, {"note", lift}}},
-        {{{"a", with(ban + "," + admin_with(ban))}},
-         "a.x",
-         "{'deny':null}",
-         {{"a", with(admin_with(ban))}, {"note", "run: scrimplb unset a.x/admin deny"}}},
-        {{{"a", with(both)}},
-         "a.x/admin",
-         "{'deny':'2.0.0.0/8'}",
-         {{"a", with(admin_with("'deny':['2.0.0.0/8']"))}}},
-    });
-}
-
 TEST(SetPlanner, says_what_a_written_path_replaces) {
-    const auto application = tests::application_of(
-        tests::json_of(with("'deny':['1.0.0.0/8'],'response-headers':{'x-a':'1'}," +
-                            admin_with("'deny':['2.0.0.0/8'],'response-headers':{'x-a':'2'}"))));
+    const auto application =
+        tests::application_of(tests::json_of(with("'response-headers':{'x-a':'1','x-b':'1'}," +
+                                                  admin_with("'response-headers':{'x-a':'2'}"))));
     EXPECT_EQ(replaced_on_paths(application, "a.x"),
               std::vector<std::string>{
-                  "a.x/admin overrides the site's deny, so it does not inherit 1.0.0.0/8"});
+                  "a.x/admin overrides the site's response-headers, so it does not inherit x-b"});
 }
 
 TEST(SetPlanner, names_the_typed_domains_and_their_www_siblings) {

@@ -9,6 +9,7 @@
 
 #include "base/strings.h"
 #include "problems/site_kinds.h"
+#include "service/application/local.h"
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
 #include "service/input/site.h"
@@ -46,7 +47,7 @@ std::string_view name_of(OptionsRequest::Action action) {
 
 void visit_fields(StructFields& json, OptionsRequest& request) {
     json.check(json.named("action", request.action, OptionsRequest::Action::Leave));
-    json.unless_empty("values", request.values);
+    visit_fields(json, request.command);
     json.unless_empty("ended", request.ended);
     json.unless_empty("planned", request.planned);
 }
@@ -79,21 +80,47 @@ service::SharedOptions options_in_force(const service::Application& application,
     service::Options options = *application.options;
     for (const auto& [path, found] :
          changes_of(application, application.domains.front().text(), changes)) {
-        if (path.empty()) service::copy_option(found->change.key, found->change.value(), options);
+        if (path.empty())
+            service::copy_option(found->change.key, found->change.applied_to(options), options);
     }
     return service::SharedOptions(std::move(options));
 }
 
-void write_in_force(const PlacedChange& change, ApplicationEntry& entry) {
+bool write_in_force(const service::Application& application, const PlacedChange& change,
+                    ApplicationEntry& entry) {
     const service::OptionChange& latest = change.in_force->change;
-    Json value = value_at(service::options_object(latest.value()), latest.key);
+    const service::Options in_file =
+        service::change_from_file(application, {latest.option(), !change.path.empty()}).alone();
+    const service::Options in_force = latest.applied_to(in_file);
+    if (in_force == in_file) return false;
+    Json value = value_at(service::options_object(in_force), latest.key);
     if (!value.is_null() && std::ranges::count(service::file_keys(), latest.key) > 0)
         value = "a file on " + latest.machine;
-    if (change.path.empty()) return set_value(entry.values, latest.key, value);
+    if (change.path.empty()) {
+        set_value(entry.values, latest.key, value);
+        return true;
+    }
     auto own = std::ranges::find(entry.paths, change.path, &PathEntry::path);
     if (own == entry.paths.end()) own = entry.paths.insert(own, {change.path});
     set_value(own->values, latest.key, value);
     if (own->values.empty()) entry.paths.erase(own);
+    return true;
+}
+
+ApplicationEntry announced_entry(const service::Application& application) {
+    const auto values_of = [](const service::Options& options) {
+        return service::options_object(options).get<OptionValues>();
+    };
+    ApplicationEntry entry{values_of(*application.options)};
+    if (service::uses_port(*application.options))
+        set_value(entry.values, file_key::application_port, application.application_port);
+    for (const service::Domain& domain : application.domains)
+        entry.values[std::string(file_key::domains)].push_back(domain.text());
+    for (const service::Options& each : *application.path_entries) {
+        entry.paths.push_back({each.paths.front(), values_of(each)});
+        set_value(entry.paths.back().values, service::option_key::paths, nullptr);
+    }
+    return entry;
 }
 
 std::vector<service::FileValue> shared_values(const service::Application& before,
@@ -118,6 +145,7 @@ std::vector<service::FileValue> shared_values(const service::Application& before
         for (service::SiteKey& site : service::SiteKey::all_of(after)) {
             if (!inner.empty()) site.path = inner;
             values.push_back(service::file_value(after, {{site, option}, !inner.empty()}));
+            values.back().digests.entries.clear();  // The node finds them in the file.
         }
     }
     return values;
@@ -134,9 +162,20 @@ std::vector<service::FileValue> all_shared_values(const service::Application& se
     std::erase_if(values, [&changes](const service::FileValue& each) {
         const service::OptionInForce* const current = changes.find(each.place.option);
         return current != nullptr && current->conflicting.empty() &&
+               current->change.source == service::ChangeSource::Set &&
                current->change.is_inner == each.place.is_inner &&
-               service::file_value(current->change.application, {each.place.option}).digest ==
-                   each.digest;
+               service::digests_of(current->change.alone()).value == each.digests.value;
+    });
+    return values;
+}
+
+std::vector<service::FileValue> served_values(const service::Application& served,
+                                              const service::OptionChanges& changes) {
+    std::vector<service::FileValue> values = all_shared_values(served, changes);
+    const std::string domain = service::SiteKey::first_of(served).domain;
+    std::erase_if(values, [&, unset = service::digests_of({})](const service::FileValue& each) {
+        return each.place.option.site.domain != domain ||
+               (each.digests == unset && changes.find(each.place.option) == nullptr);
     });
     return values;
 }
@@ -158,7 +197,7 @@ std::vector<Problem> option_problems(const std::vector<service::Application>& fi
     const auto changed = service::apply_changes(service::with_paths_apart(files), changes)
                              .value_or(service::ChangedApplications());
     std::map<service::SiteKey, std::vector<std::string>> superseded;
-    for (const auto& [option, origin] : changed.superseded) {
+    for (const auto& [option, origin, is_weaker] : changed.superseded) {
         superseded[option.site].push_back(fmt::format("{} (changed {})", option.key, origin));
     }
     for (const auto& [key, options] : superseded) {
@@ -166,10 +205,13 @@ std::vector<Problem> option_problems(const std::vector<service::Application>& fi
         const std::string site = service::site_text(
             application, key.domain.empty() ? application.domains.front().text() : key.domain,
             key.path);
-        found.push_back({&problems::option_superseded, site,
-                         fmt::format("This machine's values for {} are superseded: {}.", site,
-                                     shortened_list(options)),
-                         fmt::format("`scrimplb set {}` shows the values in force.", site)});
+        found.push_back(
+            {&problems::option_superseded, site,
+             fmt::format("This machine's values for {} are superseded: {}.", site,
+                         shortened_list(options)),
+             fmt::format("`scrimplb set {0}` shows the values in force, and `scrimplb set {0} "
+                         "KEY VALUE` or `scrimplb unset {0} KEY` changes them.",
+                         site)});
     }
     found.resize(std::min(found.size(), option_problems_max));
     return found;

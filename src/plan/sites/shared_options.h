@@ -16,9 +16,9 @@ namespace scrimp::plan {
 struct OptionsRequest {
     enum class Action : std::uint8_t { Read, Begin, Undo, Leave };
     Action action = Action::Read;
-    std::vector<service::FileValue> values{};  ///< For Begin.
-    std::vector<service::SiteKey> ended{};     ///< For Leave, the sites whose changes are cleared.
-    std::vector<service::SiteKey> planned{};   ///< For Read, sites that the node will serve.
+    service::OptionCommand command{};         ///< For Begin.
+    std::vector<service::SiteKey> ended{};    ///< For Leave, the sites whose changes are cleared.
+    std::vector<service::SiteKey> planned{};  ///< For Read, sites that the node will serve.
 };
 [[nodiscard]] std::string_view name_of(OptionsRequest::Action action);
 void visit_fields(StructFields& json, OptionsRequest& request);
@@ -43,8 +43,14 @@ struct PlacedChange {
 [[nodiscard]] service::SharedOptions options_in_force(const service::Application& application,
                                                       const service::OptionChanges& changes);
 
-/// Gives the entry the value of the change. If the option names a file, that value is only a label.
-void write_in_force(const PlacedChange& change, ApplicationEntry& entry);
+/// Gives the application's entry the value in force, and returns false if it already has that
+/// value. If the option names a file, the value is only a label.
+bool write_in_force(const service::Application& application, const PlacedChange& change,
+                    ApplicationEntry& entry);
+
+/// Returns an entry with the domains, the port and the options of an application that has no file
+/// of its own. An option that names a file has that file's contents.
+[[nodiscard]] ApplicationEntry announced_entry(const service::Application& application);
 
 /// Returns the values that `set` records for the cluster if it changes this key at `path`, which is
 /// empty for the whole site.
@@ -55,9 +61,14 @@ void write_in_force(const PlacedChange& change, ApplicationEntry& entry);
                                                             const service::OptionChanges& changes);
 
 /// Returns the values to record so that the site has exactly the options of `served`. Values that
-/// are already in force are left out.
+/// `set` has already put in force are left out.
 [[nodiscard]] std::vector<service::FileValue> all_shared_values(
     const service::Application& served, const service::OptionChanges& changes);
+
+/// Returns those of all_shared_values() for the first domain that are set, or whose option has a
+/// change.
+[[nodiscard]] std::vector<service::FileValue> served_values(const service::Application& served,
+                                                            const service::OptionChanges& changes);
 
 /// Returns the conflicts, and the values in this machine's files that are superseded. A balancer
 /// reports the conflicts of all sites.

@@ -1,6 +1,7 @@
 #include "service/application/access_control.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -143,6 +144,14 @@ void refuse_everybody(Options& options) {
 
 bool refuses_everybody(const Options& options) {
     return options.deny == all_networks();
+}
+
+void add_bans(Options& path, const Options& around) {
+    if (around.deny.empty() || refuses_everybody(path)) return;
+    const std::array lists{&std::as_const(path.deny), &around.deny};
+    const auto all = refuses_everybody(around) ? std::nullopt : guard_rule::deny.merge(lists);
+    if (!all) return refuse_everybody(path);
+    path.deny = *all;
 }
 
 void merge_guards(Options& settled, std::span<const Options* const> announced) {

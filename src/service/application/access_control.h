@@ -48,6 +48,8 @@ namespace scrimp::service {
 /// Replaces the guard with one that refuses every client.
 void refuse_everybody(Options& options);
 [[nodiscard]] bool refuses_everybody(const Options& options);
+/// Adds the `deny` list of the site around a path to the path's options.
+void add_bans(Options& path, const Options& around);
 
 /// `announced` has the options of the backends in one pool, in the order of the vote. `settled` is
 /// one of them, and gets the guards of all, each merged by its rule (guard_rules.h). Preflight

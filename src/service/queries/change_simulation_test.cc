@@ -129,15 +129,15 @@ class ChangeSimulation {
         const bool is_entirely_new = value.empty();
         const bool adds = random.chance(0.75);
         if (adds) value.insert(++last_number_);
-        const bool is_edit = adds && !before.empty() && random.chance(0.3);
+        // An edit that extends a list waits for the other files, which option_model_test.cc covers.
+        const bool is_edit = adds && is_entirely_new && !before.empty() && random.chance(0.5);
         commands_.push_back({setting, value, host.known, is_entirely_new});
         host.known.insert(commands_.size() - 1);
-        const std::vector<Application> previous = host.files;
         file = value;
         write_file(host);
         if (!is_edit) {
             host.process->recorder.begin_command(
-                std::array{file_value(host.files[0], place_of(setting))}, previous);
+                {.set = {file_value(host.files[0], place_of(setting))}});
         }
         if (!is_edit || random.chance(0.5)) return cluster_.load_files(host);
         ChangeCluster::stop(host);
@@ -181,6 +181,19 @@ class ChangeSimulation {
         return value;
     }
 
+    /// Returns true if a command that the balancer has not fetched includes `value`. A new value in
+    /// a file is merged with the others until then.
+    [[nodiscard]] bool has_unknown(const Host& balancer, Setting setting,
+                                   const Value& value) const {
+        for (std::size_t number = 0; number < commands_.size(); ++number) {
+            const Command& each = commands_[number];
+            if (each.setting == setting && !balancer.known.contains(number) &&
+                std::ranges::includes(each.value, value))
+                return true;
+        }
+        return false;
+    }
+
     void check_setting(const Host& balancer, Setting setting, const char* url) {
         const std::vector<const Command*> commands = latest(balancer, setting);
         const std::optional<Value> value = served(balancer, setting, url);
@@ -190,11 +203,15 @@ class ChangeSimulation {
         if (value->contains(nobody)) {
             const bool may_lock = latest(balancer, Setting::Users).size() > 1 ||
                                   (url != std::string_view("/x") &&
-                                   latest(balancer, Setting::AdminNetworks).size() != 1);
+                                   (latest(balancer, Setting::AdminNetworks).size() != 1 ||
+                                    has_unknown(balancer, Setting::AdminNetworks, {})));
             EXPECT_TRUE(may_lock) << balancer.name << " locks everybody out of " << url;
             return;
         }
         const auto is_served = [&](const Command* each) { return each->value == *value; };
+        if (!value->empty() && std::ranges::none_of(commands, is_served) &&
+            has_unknown(balancer, setting, *value))
+            return;
         if (commands.size() == 1 || setting == Setting::BodyLimit) {
             EXPECT_TRUE(std::ranges::any_of(commands, is_served))
                 << balancer.name << " serves an older " << place_of(setting).option.key << " at "
@@ -283,9 +300,10 @@ TEST(SimulatedChanges, never_bring_back_an_older_value_and_converge) {
 }
 
 TEST(SimulatedChanges, handle_the_rare_sequences_of_longer_runs) {
-    // 226: a path inherits a removed password. 370, 1461: a conflict ends while its backends are
-    // offline. 3079: a balancer is replaced during a fetch.
-    for (const unsigned seed : {226U, 370U, 1461U, 3079U}) {
+    // 45: a backend has the value that lost a conflict. 226: a path inherits a removed password.
+    // 370, 1461: a conflict ends while its backends are offline. 3079: a balancer is replaced
+    // during a fetch.
+    for (const unsigned seed : {45U, 226U, 370U, 1461U, 3079U}) {
         ChangeSimulation(seed).run();
         ASSERT_FALSE(HasFailure()) << seed;
     }

@@ -1,8 +1,11 @@
 #include "service/routing/change_recorder.h"
 
 #include <algorithm>
-#include <set>
+#include <utility>
 
+#include <fmt/format.h>
+
+#include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
@@ -13,11 +16,9 @@
 namespace scrimp::service {
 namespace {
 
-constexpr std::size_t value_digest_digits = 16;
-
-std::string value_digest(const Options& value) {
-    return digest_of(render_options(value)).text().substr(0, value_digest_digits);
-}
+/// A site that disappears for a moment, as a recreated container does, is not new when it returns.
+constexpr std::size_t absent_sites_max = 1000;
+constexpr std::size_t writer_chars_max = 16;
 
 Options value_in_file(const Application& application, const FileOption& place) {
     if (!place.is_inner) return only_option(place.option.key, *application.options);
@@ -28,44 +29,93 @@ Options value_in_file(const Application& application, const FileOption& place) {
     return {};
 }
 
-/// Finds the application that defines a value.
-class FileIndex {
-  public:
-    explicit FileIndex(std::span<const Application> files) {
-        for (const Application& each : files) {
-            // A container that is not running may be listed without its options.
-            if (uses_port(*each.options) && each.application_port == discard_port) continue;
-            for (SiteKey& site : SiteKey::all_of(each))
-                instances_[std::move(site)].push_back(&each);
+ValueDigests identity_of(const Application& application) {
+    const Options& options = *application.options;
+    const auto digest = [](std::string_view text) { return digest_of(text).text().substr(0, 8); };
+    return {digest(application.name.folded()),
+            {digest(fmt::format("{}:{} {}", options.application_host, application.application_port,
+                                local_path(options)))}};
+}
+
+void add_set_places(const Application& application, const SiteKey& site,
+                    std::set<FileOption>& places) {
+    const auto add = [&](const Options& options, const std::string& path) {
+        for (const std::string_view key : said_keys(options)) {
+            if (is_shared_key(key))
+                places.insert(
+                    {{{site.port, site.domain, path}, std::string(key)}, path != site.path});
         }
+    };
+    add(*application.options, site.path);
+    for (const Options& entry : *application.path_entries) {
+        if (is_path_within(entry.paths.front(), site.path)) add(entry, entry.paths.front());
+    }
+}
+
+/// Without an earlier change, the balancer merges the backends' files. That already applies a new
+/// guard at once, and a relaxed one when all files agree.
+bool needs_first_change(const OptionChange& change, const ValueDigests& before) {
+    if (!is_access_key(change.key)) return true;
+    const ValueDigests after = digests_of(change.alone());
+    if (!locked_out(change.key, before, after).empty()) return true;
+    return has_guard(change.value()) && before != digests_of({}) &&
+           (change.source == ChangeSource::Serve || after.entries.empty());
+}
+
+void move_to_domain(OptionChange& change, const std::string& domain) {
+    change.application.domains = {
+        Domain::parse(domain).value_or(change.application.domains.front())};
+}
+
+/// Each backend makes the same copy, so one that follows later cannot undo a newer change.
+OptionChange copy_for_domain(OptionChange change, const std::string& domain) {
+    const auto derived = [&domain](const std::string& writer) {
+        return digest_of(writer + " " + domain).text().substr(0, writer_chars_max);
+    };
+    move_to_domain(change, domain);
+    change.writer = derived(change.writer);
+    for (const auto& [writer, version] : std::exchange(change.replaces, {}))
+        change.replaces.emplace(derived(writer), version);
+    change.relays.clear();
+    change.is_all_new = false;
+    return change;
+}
+
+}  // namespace
+
+/// One call of record().
+struct ChangeRecorder::Load {
+    std::int64_t unix_now;
+    OptionChanges changes;  ///< They include `recorded`.
+    std::map<SiteKey, std::vector<const Application*>> instances{};
+    std::map<SiteKey, std::set<FileOption>> named_places{};  ///< By the site that they belong to.
+    std::set<FileValue> served{};  ///< Those of OptionCommand::served that the files now have.
+    std::vector<OptionChange> recorded{};
+
+    void add(OptionChange change) {
+        changes.merge({&change, 1});
+        recorded.push_back(std::move(change));
     }
 
-    /// Returns null if the site is not served here, or if its instances disagree. For an inner
-    /// path, `within` selects the site around it instead of the nearest one.
-    [[nodiscard]] const Application* find(const FileOption& place,
-                                          const std::string* within = nullptr) const {
+    void name_place(const FileOption& place) {
         const SiteKey& site = place.option.site;
         for (const std::string_view path : paths_around(site.path)) {
-            const auto found = instances_.find({site.port, site.domain, std::string(path)});
-            if (found == instances_.end() || (path != site.path) != place.is_inner) continue;
-            if (within != nullptr && path != *within) continue;
-            const Application* const first = found->second.front();
-            const bool agree = std::ranges::all_of(found->second, [&](const Application* each) {
-                return each == first || value_in_file(*each, place) == value_in_file(*first, place);
-            });
-            return agree ? first : nullptr;
+            const SiteKey around{site.port, site.domain, std::string(path)};
+            if (!instances.contains(around) || (path != site.path) != place.is_inner) continue;
+            named_places[around].insert(place);
+            return;
         }
-        return nullptr;
     }
-
-  private:
-    std::map<SiteKey, std::vector<const Application*>> instances_;
 };
+
+FileValue file_value(const Application& application, const FileOption& place) {
+    return {place, digests_of(value_in_file(application, place))};
+}
 
 OptionChange change_from_file(const Application& application, const FileOption& place) {
     const SiteKey& site = place.option.site;
     OptionChange change{place_of(application), place.option.key, place.is_inner};
-    change.application.domains = {Domain::parse(site.domain).value_or(application.domains.front())};
+    move_to_domain(change, site.domain);
     Options value = value_in_file(application, place);
     if (!site.path.empty()) value.paths = {site.path};
     change.application.options = SharedOptions(std::move(value));
@@ -76,130 +126,258 @@ OptionChange change_from_file(const Application& application, const FileOption& 
     return change;
 }
 
-}  // namespace
-
-FileValue file_value(const Application& application, const FileOption& place) {
-    return {place, value_digest(value_in_file(application, place))};
+void add_replaced_values(OptionChange& change, std::span<const FileValue> values) {
+    if (change.source != ChangeSource::Set) return;
+    SiteOption option = change.option();
+    option.site.domain.clear();
+    for (const FileValue& each : values) {
+        if (each.place.option == option)
+            change.history.add(change.key, each.digests, digests_of(change.alone()), change.source);
+    }
 }
 
 ChangeRecorder::ChangeRecorder(std::string machine, std::string writer,
                                std::span<const FileValue> known)
     : machine_(std::move(machine)), writer_(std::move(writer)) {
-    for (const FileValue& each : known) digests_.emplace(each.place, each.digest);
+    for (const auto& [place, digests, within] : known) {
+        const SiteKey& key = place.option.site;
+        KnownSite& site = sites_[{key.port, key.domain, place.is_inner ? within : key.path}];
+        if (place.option.key.empty()) {
+            site.identity = digests;
+            site.is_complete = true;
+        } else {
+            site.values.emplace(place, digests);
+        }
+    }
 }
 
-void ChangeRecorder::begin_command(std::span<const FileValue> values,
-                                   std::span<const Application> files) {
-    expected_.clear();
+void ChangeRecorder::begin_command(OptionCommand command) {
+    command_ = std::move(command);
     previous_.clear();
-    const FileIndex index(files);
     served_before_.clear();
-    for (const auto& [place, digest] : digests_) {
-        if (index.find(place) != nullptr) served_before_.push_back(place);
-    }
-    for (const auto& [place, digest] : values) {
-        const Application* const source = index.find(place);
-        expected_[place] = {digest, source == nullptr ? Options() : value_in_file(*source, place)};
+    for (const auto& [key, site] : sites_) {
+        if (!site.identity.value.empty()) served_before_.insert(key);
     }
 }
 
 void ChangeRecorder::undo_command() {
-    expected_.clear();
+    command_ = {};
     for (auto& [place, previous] : previous_) previous.is_restoring = true;
 }
 
-void ChangeRecorder::forget_removed(std::span<const Application> files) {
-    const FileIndex index(files);
-    for (const FileOption& place : served_before_) {
-        if (index.find(place) == nullptr) digests_.erase(place);
-    }
+void ChangeRecorder::forget_removed() {
+    std::erase_if(sites_, [this](const auto& each) {
+        return each.second.identity.value.empty() && served_before_.contains(each.first);
+    });
 }
 
 std::vector<OptionChange> ChangeRecorder::record(std::int64_t unix_now,
                                                  std::span<const Application> files,
-                                                 const OptionChanges& changes) {
-    std::erase_if(digests_, [&changes](const auto& each) {
-        return changes.find(each.first.option) == nullptr;
-    });
-    std::set<FileOption> places;
-    for (const auto& [place, expected] : expected_) places.insert(place);
-    for (const auto& [option, found] : changes.in_force())
-        places.insert({{option, false}, {option, true}});
-    if (places.empty()) return {};
-    const FileIndex index(files);
-    std::vector<OptionChange> recorded;
-    for (const FileOption& place : places) {
-        // Another site that also lies around the path says nothing about its options.
-        const OptionInForce* const current = changes.find(place.option);
-        const bool has_owner = place.is_inner && current != nullptr && current->change.is_inner &&
-                               !current->change.is_unset() && !expected_.contains(place);
-        const Application* const source =
-            index.find(place, has_owner ? &current->change.within : nullptr);
-        if (source == nullptr && index.find(place) != nullptr) digests_.erase(place);
-        if (source == nullptr) continue;
-        OptionChange found = change_from_file(*source, place);
-        found.machine = machine_;
-        found.at = unix_now;
-        std::optional<OptionChange> change = detect(place, std::move(found), changes);
-        if (!change) continue;
-        changes.supersede(*change);
-        change->writer = writer_;
-        change->version = version_ = std::max(version_ + 1, unix_now * versions_per_second);
-        recorded.push_back(*std::move(change));
+                                                 OptionChanges changes) {
+    Load load{unix_now, std::move(changes)};
+    for (const Application& each : files) {
+        // A container that is not running may be listed without its options.
+        if (uses_port(*each.options) && each.application_port == discard_port) continue;
+        for (SiteKey& site : SiteKey::all_of(each))
+            load.instances[std::move(site)].push_back(&each);
     }
-    return recorded;
+    for (const FileValue& each : command_.set) load.name_place(each.place);
+    for (const auto& [place, previous] : std::map(previous_)) {
+        if (previous.is_restoring) previous.digests ? load.name_place(place) : revert(load, place);
+    }
+    for (OptionChange& each : std::exchange(command_.imposed, {})) {
+        const OptionInForce* const current = load.changes.find(each.option());
+        previous_[{each.option(), each.is_inner}] = {
+            std::nullopt, current == nullptr ? std::nullopt : std::optional(*current)};
+        each.source = ChangeSource::Set;
+        offer(load, std::move(each), nullptr);
+    }
+    follow_domains(load);
+    for (auto& [key, site] : sites_) site.identity = {};
+    for (const auto& [site, instances] : load.instances) compare_site(load, site);
+    std::erase_if(command_.served,
+                  [&load](const auto& each) { return load.served.contains(each); });
+    if (sites_.size() > load.instances.size() + absent_sites_max)
+        std::erase_if(sites_, [](const auto& each) { return each.second.identity.value.empty(); });
+    return std::move(load.recorded);
 }
 
-std::optional<OptionChange> ChangeRecorder::detect(const FileOption& place, OptionChange found,
-                                                   const OptionChanges& changes) {
-    const OptionInForce* const current = changes.find(place.option);
-    const std::string digest = value_digest(only_option(found.key, found.value()));
-    const std::string known = std::exchange(digests_[place], digest);
-    const auto remember = [&](const std::string& before) {
-        previous_.insert_or_assign(
-            place, Previous{before, current == nullptr ? std::nullopt : std::optional(*current)});
+/// Gives a renamed or added domain the changes and the known values of the application's former
+/// one.
+void ChangeRecorder::follow_domains(Load& load) {
+    std::map<std::string, std::set<SiteKey>> removed;  // By each digest of their identity.
+    for (const auto& [key, site] : sites_) {
+        if (site.identity.entries.empty() || load.instances.contains(key)) continue;
+        removed[site.identity.value].insert(key);
+        removed[*site.identity.entries.begin()].insert(key);
+    }
+    const auto was_served = [this](const SiteKey& site) {
+        return sites_.contains(site) && !sites_.at(site).identity.value.empty();
     };
-    if (const auto previous = previous_.find(place); previous != previous_.end() &&
-                                                     previous->second.is_restoring &&
-                                                     previous->second.digest == digest) {
-        return revert(place, changes);
+    std::vector<std::pair<SiteKey, SiteKey>> moves;
+    for (const auto& entry : load.instances) {
+        const SiteKey& site = entry.first;
+        if (was_served(site)) continue;
+        const Application& application = *entry.second.front();
+        const ValueDigests identity = identity_of(application);
+        std::vector<SiteKey> candidates = SiteKey::all_of(application);
+        for (const std::string& digest : {identity.value, *identity.entries.begin()})
+            candidates.insert(candidates.end(), removed[digest].begin(), removed[digest].end());
+        const auto former = std::ranges::find_if(candidates, [&](const SiteKey& each) {
+            return each.port == site.port && each.path == site.path && was_served(each);
+        });
+        if (former != candidates.end()) moves.emplace_back(*former, site);
     }
-    if (const auto expected = expected_.find(place);
-        expected != expected_.end() && expected->second.digest == digest) {
-        const Options replaced = expected_.extract(expected).mapped().replaced;
-        const Options& before = current == nullptr ? replaced : current->change.value();
-        remember(value_digest(replaced));
-        found.is_all_new =
-            has_same_option(found.key, before, {}) || are_disjoint(before, found.value());
-        return found;
+    for (const auto& [former, site] : moves) {
+        KnownSite& known = sites_[site] = {.is_complete = true};
+        for (const auto& [place, digests] : sites_.at(former).values) {
+            FileOption moved = place;
+            moved.option.site.domain = site.domain;
+            known.values.emplace(std::move(moved), digests);
+        }
+        const auto on_host = load.changes.on_host(former);
+        for (const auto& [option, found] : OptionChanges::InForce(on_host.begin(), on_host.end())) {
+            const OptionChange& change = found.change;
+            if ((change.is_inner ? change.within : option.site.path) != site.path) continue;
+            OptionChange copy = copy_for_domain(change, site.domain);
+            const OptionInForce* const own = load.changes.find(copy.option());
+            if (own != nullptr && !copy.history.replacer_of(own->change.alone())) continue;
+            if (own != nullptr || load.changes.includes(copy)) {
+                commit(load, std::move(copy));
+            } else {
+                load.add(std::move(copy));
+            }
+        }
     }
-    if (current == nullptr || known.empty() || known == digest) return std::nullopt;
-    remember(known);
-    // The path has become an application of its own, so the removed entry no longer applied.
-    if (place.is_inner && !current->change.is_inner && found.is_unset()) return std::nullopt;
-    if (found.has_effect_of(current->change) && current->conflicting.empty()) return std::nullopt;
-    found.is_all_new = are_disjoint(current->change.value(), found.value());
-    return found;
 }
 
-std::optional<OptionChange> ChangeRecorder::revert(const FileOption& place,
-                                                   const OptionChanges& changes) {
+void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
+    const std::vector<const Application*>& instances = load.instances.at(site);
+    const Application& application = *instances.front();
+    KnownSite& known = sites_[site];
+    const bool is_complete = std::exchange(known.is_complete, true);
+    known.identity = identity_of(application);
+    std::set<FileOption> places = std::move(load.named_places[site]);
+    add_set_places(application, site, places);
+    for (const auto& [place, digests] : known.values) places.insert(place);
+    for (const FileOption& place : places) {
+        const Options value = value_in_file(application, place);
+        const auto differs = [&](const auto* each) { return value_in_file(*each, place) != value; };
+        if (std::any_of(instances.begin() + 1, instances.end(), differs)) continue;
+        FileValue found{place, digests_of(value)};
+        std::optional<ValueDigests> before;
+        if (is_complete) before = digests_of({});
+        if (const auto stored = known.values.extract(place)) before = stored.mapped();
+        if (value != Options()) known.values.emplace(place, found.digests);
+        const auto previous = previous_.find(place);
+        if (previous != previous_.end() && previous->second.is_restoring &&
+            previous->second.digests == found.digests) {
+            revert(load, place);
+            continue;
+        }
+        const auto is_found = [&found](const FileValue& each) {
+            return each.digests.value == found.digests.value && each.place == found.place;
+        };
+        const bool is_set = std::erase_if(command_.set, is_found) > 0;
+        found.place.option.site.domain = SiteKey::first_of(application).domain;
+        const auto served = std::ranges::find_if(command_.served, is_found);
+        if (served != command_.served.end()) load.served.insert(*served);
+        ChangeSource source =
+            served == command_.served.end() ? ChangeSource::File : ChangeSource::Serve;
+        if (is_set) source = ChangeSource::Set;
+        if (source != ChangeSource::Set && before && before->value == found.digests.value) continue;
+        // A machine that is new or returns without its state may repeat any old value.
+        if (source == ChangeSource::File && (!before || (!is_complete && value == Options())))
+            continue;
+        const OptionInForce* const current = load.changes.find(place.option);
+        previous_[place] = {before.value_or(digests_of({})),
+                            current == nullptr ? std::nullopt : std::optional(*current)};
+        OptionChange change = change_from_file(application, place);
+        change.source = source;
+        offer(load, std::move(change), before ? &*before : nullptr);
+    }
+}
+
+/// Records the change, unless it is stale or has no effect.
+void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* before) {
+    const OptionInForce* const current = load.changes.find(change.option());
+    const bool is_set = change.source == ChangeSource::Set;
+    if (!is_set && current == nullptr &&
+        (before == nullptr || !load.changes.has_spare_room() ||
+         !needs_first_change(change, *before)))
+        return;
+    change.history =
+        current == nullptr ? OptionHistory{.is_complete = true} : current->change.history;
+    const Options latest = current == nullptr ? Options() : current->change.alone();
+    if (!is_set && current != nullptr) {
+        // The path has become an application of its own, so the removed entry no longer applied.
+        if (change.is_inner && !current->change.is_inner && change.is_unset()) return;
+        const bool is_confirmed = change.source == ChangeSource::Serve && command_.drops_guards &&
+                                  change.is_unset() && before != nullptr;
+        std::optional<Options> accepted =
+            is_confirmed ? Options()
+                         : change.history.accepted(change.key, latest, change.alone(), before,
+                                                   change.source);
+        if (!accepted) return;
+        accepted->paths = change.value().paths;
+        change.application.options = SharedOptions(*std::move(accepted));
+        const bool adds_to_history = before != nullptr && *before != digests_of(latest) &&
+                                     !change.history.has_replaced(*before);
+        if (change.has_effect_of(current->change) && current->conflicting.empty() &&
+            !adds_to_history)
+            return;
+    }
+    const ValueDigests value = digests_of(change.alone());
+    // Only `unset` removes a guard that other files still have.
+    const ChangeSource source = is_set || !change.is_unset() ? change.source : ChangeSource::File;
+    // A file that returns to a revoked list may be a restored copy, so other files keep their say.
+    const bool is_return = source == ChangeSource::File && change.history.revokes_any(value) &&
+                           are_disjoint(latest, change.value());
+    if (current != nullptr)
+        change.history.add(change.key, is_return ? value : digests_of(latest), value, source);
+    if (before != nullptr && !is_return) change.history.add(change.key, *before, value, source);
+    add_replaced_values(change, command_.replaced);
+    if (is_set && change.is_unset()) change.history.is_complete = true;
+    if (current != nullptr) {
+        change.is_all_new = latest == Options() || are_disjoint(latest, change.value());
+    } else if (before != nullptr) {
+        const bool has_only_new_users =
+            change.key == option_key::basic_auth &&
+            std::ranges::find_first_of(before->entries, value.entries) == before->entries.end();
+        change.is_all_new = has_only_new_users || *before == digests_of({});
+    }
+    change.machine = machine_;
+    change.at = load.unix_now;
+    commit(load, std::move(change));
+}
+
+void ChangeRecorder::revert(Load& load, const FileOption& place) {
     std::optional<OptionInForce> before = previous_.extract(place).mapped().in_force;
-    const OptionInForce* const current = changes.find(place.option);
+    const OptionInForce* const current = load.changes.find(place.option);
     // A change that another machine has made in the meantime stays in force.
     if (current == nullptr || current->change.writer != writer_ || !current->conflicting.empty())
-        return std::nullopt;
-    if (!before) return changes.clearing(place.option);
-    if (before->rejects_everybody) return std::nullopt;
+        return;
+    if (!before) return commit(load, load.changes.clearing(place.option));
+    if (before->rejects_everybody || before->change.version == current->change.version) return;
     before->change.is_all_new = false;
-    before->change.relays.clear();
-    return std::move(before->change);
+    commit(load, std::move(before->change));
+}
+
+void ChangeRecorder::commit(Load& load, OptionChange change) {
+    load.changes.supersede(change);
+    change.relays.clear();
+    change.writer = writer_;
+    change.version = version_ = std::max(version_ + 1, load.unix_now * versions_per_second);
+    load.add(std::move(change));
 }
 
 std::vector<FileValue> ChangeRecorder::values() const {
     std::vector<FileValue> values;
-    values.reserve(digests_.size());
-    for (const auto& [place, digest] : digests_) values.push_back({place, digest});
+    for (const auto& [key, site] : sites_) {
+        if (site.is_complete) values.push_back({{{key, ""}}, site.identity});
+        for (const auto& [place, digests] : site.values)
+            values.push_back({place, digests, place.is_inner ? key.path : ""});
+    }
     return values;
 }
 

@@ -1,15 +1,15 @@
-// Decides which events in this machine's files are explicit changes of a site's options.
+// Turns the edits of this machine's files and labels into changes of a site's options.
 //
-// A command names the values that it is about to write, and each one is recorded when the files
-// have it. Any other edit is recorded only if its option already has a change.
+// The recorder compares each load with the previous one. A command names the values that it is
+// about to write, so that they are recorded as that command's. OptionHistory decides what is stale.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "service/routing/option_changes.h"
@@ -25,12 +25,29 @@ struct FileOption {
 
 struct FileValue {
     FileOption place{};
-    std::string digest{};
-    friend bool operator==(const FileValue&, const FileValue&) = default;
+    ValueDigests digests{};
+    std::string within{};  ///< See OptionChange::within. Only ChangeRecorder::values() sets it.
+    friend auto operator<=>(const FileValue&, const FileValue&) = default;
 };
 
 /// Returns the value that an application from a file has at this place.
 [[nodiscard]] FileValue file_value(const Application& application, const FileOption& place);
+/// Returns a change to that value, without a machine, a version or a history.
+[[nodiscard]] OptionChange change_from_file(const Application& application,
+                                            const FileOption& place);
+/// Adds those of the values that belong to the change's option to its history.
+void add_replaced_values(OptionChange& change, std::span<const FileValue> values);
+
+/// What a command is about to do. A site may have many domains, and a request is limited to 64 kB.
+struct OptionCommand {
+    std::vector<FileValue> set{};     ///< The values that `set` or `unset` writes.
+    std::vector<FileValue> served{};  ///< The values that `serve` writes, for the first domain.
+    /// Changes by `set` that no file will contain, because a container defines their site.
+    std::vector<OptionChange> imposed{};
+    /// The values that `set` replaces on any machine. Their places have no domain.
+    std::vector<FileValue> replaced{};
+    bool drops_guards = false;  ///< `serve` may remove a guard that `set` has added.
+};
 
 class ChangeRecorder {
   public:
@@ -38,45 +55,50 @@ class ChangeRecorder {
     ChangeRecorder(std::string machine, std::string writer, std::span<const FileValue> known = {});
 
     /// Call before a command writes its files.
-    void begin_command(std::span<const FileValue> values, std::span<const Application> files);
+    void begin_command(OptionCommand command);
     /// Call before that command restores its files, whose values may be superseded.
     void undo_command();
-    /// Makes this machine a new backend of the sites that the command has removed from `files`.
-    void forget_removed(std::span<const Application> files);
+    /// Makes this machine a new backend of the sites that the command has removed.
+    void forget_removed();
 
-    /// Call after each of those functions, and whenever the files or `changes` differ. The caller
-    /// must merge the result into `changes`.
+    /// Call after each of those functions, and whenever the files differ. `files` must include
+    /// every application of the machine. The caller must merge the result into its changes.
     [[nodiscard]] std::vector<OptionChange> record(std::int64_t unix_now,
                                                    std::span<const Application> files,
-                                                   const OptionChanges& changes);
+                                                   OptionChanges changes);
 
-    /// Returns the values that the files last had for the options with a change.
+    /// Returns the values that the files last had. Each site also has an entry without a key, whose
+    /// digests identify its application.
     [[nodiscard]] std::vector<FileValue> values() const;
 
   private:
-    struct Expected {
-        std::string digest;
-        Options replaced{};  ///< The value in the file before the command.
+    struct KnownSite {
+        std::map<FileOption, ValueDigests> values{};
+        /// The digests of its application's name and target. They are empty if it is not served.
+        ValueDigests identity{};
+        bool is_complete = false;  ///< Version 0.4 stored only the options that had a change.
     };
     /// The state of an option before the latest command.
     struct Previous {
-        std::string digest;
+        std::optional<ValueDigests> digests;  ///< It is empty for an imposed change.
         std::optional<OptionInForce> in_force;
         bool is_restoring = false;
     };
+    struct Load;
 
-    [[nodiscard]] std::optional<OptionChange> detect(const FileOption& place, OptionChange found,
-                                                     const OptionChanges& changes);
-    [[nodiscard]] std::optional<OptionChange> revert(const FileOption& place,
-                                                     const OptionChanges& changes);
+    void follow_domains(Load& load);
+    void compare_site(Load& load, const SiteKey& site);
+    void offer(Load& load, OptionChange change, const ValueDigests* before);
+    void revert(Load& load, const FileOption& place);
+    void commit(Load& load, OptionChange change);
 
     std::string machine_;
     std::string writer_;
     std::int64_t version_ = 0;
-    std::map<FileOption, std::string> digests_;
-    std::map<FileOption, Expected> expected_;
+    std::map<SiteKey, KnownSite> sites_;
+    OptionCommand command_;
     std::map<FileOption, Previous> previous_;
-    std::vector<FileOption> served_before_;
+    std::set<SiteKey> served_before_;
 };
 
 }  // namespace scrimp::service

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "service/application/option_values.h"
 #include "service/application/single_option.h"
 #include "service/routing/places.h"
 #include "service/routing/site_records.h"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr FieldLimits writer_limits{.chars = 16};
 constexpr FieldLimits machine_limits{.chars = 255, .entries = change_writers_max};
+constexpr FieldLimits history_limits{.entries = concurrent_changes_max * history_digests_max};
 /// The end of the year 9999, which is the last time that can be printed.
 constexpr std::int64_t change_time_max = 253'402'300'799;
 
@@ -28,6 +30,11 @@ void visit_fields(StructFields& json, ReplacedVersion& replaced) {
 }
 
 }  // namespace
+
+static void visit_fields(StructFields& json, PastDigest& entry) {
+    json.required("digest", entry.digest, writer_limits);
+    json.named("by", entry.source, ChangeSource::Set);
+}
 
 static void visit_fields(StructFields& json, OptionChange& change) {
     json.required("key", change.key);
@@ -45,6 +52,10 @@ static void visit_fields(StructFields& json, OptionChange& change) {
     for (const auto& [writer, version] : change.replaces) replaces.push_back({writer, version});
     json.unless_empty("replaces", replaces, {.entries = change_writers_max});
     for (const auto& [writer, version] : replaces) change.replaces[writer] = version;
+    json.named("source", change.source, ChangeSource::Set);
+    json.unless_empty("complete", change.history.is_complete);
+    json.unless_empty("earlier", change.history.replaced, history_limits);
+    json.unless_empty("revoked", change.history.revoked, history_limits);
 }
 
 static std::optional<OptionChange> read_change(const Json& entry) {
@@ -55,7 +66,7 @@ static std::optional<OptionChange> read_change(const Json& entry) {
     if (!StructFields::read(entry, change) || !is_shared_key(change.key) ||
         change.at > change_time_max)
         return std::nullopt;
-    Options alone = only_option(change.key, change.value());
+    Options alone = change.alone();
     alone.paths = change.value().paths;
     return alone == change.value() ? std::optional(std::move(change)) : std::nullopt;
 }
@@ -96,8 +107,19 @@ void visit_fields(StructFields& json, FileValue& value) {
     visit_fields(json, value.place.option.site);
     json.required("key", value.place.option.key);
     json.unless_empty("inner", value.place.is_inner);
-    json.required("digest", value.digest);
-    json.check(is_shared_key(value.place.option.key));
+    json.unless_empty("within", value.within);
+    json.required("digest", value.digests.value, writer_limits);
+    json.unless_empty("entries", value.digests.entries,
+                      {.chars = 16, .entries = guard_networks_max});
+    json.check(value.place.option.key.empty() || is_shared_key(value.place.option.key));
+}
+
+void visit_fields(StructFields& json, OptionCommand& command) {
+    json.unless_empty("values", command.set);
+    json.unless_empty("served", command.served);
+    visit_changes(json, command.imposed);
+    json.unless_empty("replaced", command.replaced);
+    json.unless_empty("drop_guards", command.drops_guards);
 }
 
 }  // namespace scrimp::service

@@ -104,7 +104,7 @@ void change_outer_path(TargetPath& path) {
         return each.second->change.is_inner && each.second->change.is_unset();
     });
     for (const auto& [key, found] : path.changes)
-        copy_option(key, found->change.value(), path.options);
+        copy_option(key, found->change.applied_to(path.options), path.options);
 }
 
 /// An announcement does not say which values a path inherits, so equal values count as inherited.
@@ -114,15 +114,10 @@ void change_inner_path(const std::string& name, const TargetPath& parent, Target
     Options own;
     Options result = path.is_announced ? path.options : parent.options;
     for (const std::string_view key : shared_keys()) {
-        const auto change = path.changes.find(key);
-        const bool is_own = change != path.changes.end() ? !change->second->change.is_unset()
-                                                         : !has_same_option(key, announced, around);
-        if (is_own) {
-            copy_option(key,
-                        change != path.changes.end() ? change->second->change.value() : announced,
-                        own);
-        }
-        copy_option(key, is_own ? own : parent.options, result);
+        if (!has_same_option(key, announced, around)) copy_option(key, announced, own);
+        if (const auto change = path.changes.find(key); change != path.changes.end())
+            copy_option(key, change->second->change.applied_to(own), own);
+        copy_option(key, has_same_option(key, own, {}) ? parent.options : own, result);
     }
     if (!own.satisfy && (!own.allow.empty() || has_login(own))) {
         const auto is_as_announced = [&](std::string_view key) {
@@ -133,11 +128,7 @@ void change_inner_path(const std::string& name, const TargetPath& parent, Target
                                    std::ranges::all_of(guards_of(own), is_as_announced);
         result.satisfy = keeps_satisfy ? announced.satisfy : std::nullopt;
     }
-    if (!path.changes.contains(option_key::deny) && !refuses_everybody(result)) {
-        std::ranges::set_difference(parent.options.deny, around.deny,
-                                    std::back_inserter(result.deny));
-        sort_and_deduplicate(result.deny);
-    }
+    add_bans(result, parent.options);
     if (!path.is_announced) {
         result.paths = {name};
         inherit_folder_prefix(result, parent.options);
@@ -177,9 +168,17 @@ void change_paths(const Application& target, TargetPaths& paths,
                 continue;
             if (has_same_option(key, *source.options, path.options) && !found->rejects_everybody)
                 continue;
+            // The path differs only by the bans of the site around it.
+            if (parent != nullptr && key == option_key::deny &&
+                std::ranges::includes(path.options.deny, source.options->deny) &&
+                std::ranges::includes(source.options->deny, found->change.value().deny))
+                continue;
+            const bool is_stale =
+                found->change.history.replacer_of(only_option(key, *source.options)).has_value();
             superseded.push_back(
                 {{SiteKey::of(target, target.domains.front(), name), std::string(key)},
-                 found->change.origin()});
+                 found->change.origin(),
+                 falls_short(key, path.options, *source.options, is_stale)});
         }
     }
 }
@@ -214,6 +213,18 @@ void add_rejoined(const std::map<Application, TargetPaths>& targets,
 }
 
 }  // namespace
+
+bool falls_short(std::string_view key, const Options& served, const Options& wanted,
+                 bool is_stale) {
+    const Options value = only_option(key, served);
+    if (!value.basic_auth.empty() && !wanted.basic_auth.empty()) {
+        return !std::ranges::includes(wanted.basic_auth, value.basic_auth, {}, &Credential::user,
+                                      &Credential::user) ||
+               (!is_stale && !std::ranges::includes(value.basic_auth, wanted.basic_auth));
+    }
+    if (is_stale && (value.forward_auth || !value.client_ca.empty())) return false;
+    return allows_more(value, only_option(key, wanted));
+}
 
 std::optional<ChangedApplications> apply_changes(std::span<const Application> announced,
                                                  const OptionChanges& changes) {

@@ -19,9 +19,15 @@ struct RouteMatcher;
 /// An option whose announced value is not the one in force.
 struct SupersededOption {
     SiteOption option;
-    std::string origin;  ///< See OptionChange::origin().
+    std::string origin;      ///< See OptionChange::origin().
+    bool is_weaker = false;  ///< See falls_short().
     friend auto operator<=>(const SupersededOption&, const SupersededOption&) = default;
 };
+
+/// Returns true if the option `key` protects a site less than `wanted` would, or lacks one of its
+/// passwords. A stale password or authority was replaced on purpose, so it does not count.
+[[nodiscard]] bool falls_short(std::string_view key, const Options& served, const Options& wanted,
+                               bool is_stale);
 
 struct ChangedApplications {
     std::vector<Application> applications;  ///< Sorted and unique.

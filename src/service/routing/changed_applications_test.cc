@@ -63,6 +63,9 @@ TEST(AppliedChanges, replace_one_option_of_the_right_sites) {
         {{"", path + "'deny':['10.0.0.1/32']"},
          "'key':'deny','deny':['10.0.0.2/32']",
          {"'deny':['10.0.0.2/32']", path + "'deny':['10.0.0.1/32','10.0.0.2/32']"}},
+        {{"'deny':['10.0.0.2/32']"},
+         path + "'inner':true,'key':'deny','deny':['10.0.0.1/32']",
+         {"'deny':['10.0.0.2/32']", path + "'deny':['10.0.0.1/32','10.0.0.2/32']"}},
         {{"'satisfy':'any'"},
          path + "'inner':true," + set_allow,
          {"'satisfy':'any'", path + allow}},
@@ -157,6 +160,19 @@ TEST_F(AcceptedChanges, are_awaited_for_a_new_site_but_never_close_a_routed_one)
     join("b2", {""}, "e");
     EXPECT_EQ(registry.table().routes.at(0).upstreams.size(), 2U);
     EXPECT_TRUE(registry.refusals().empty());
+}
+
+TEST_F(AcceptedChanges, end_with_their_site_unless_they_are_guards) {
+    join("b1", {""}, "d");
+    for (const char* const change :
+         {"'key':'hsts','hsts':false", "'key':'allow'", "'key':'deny','deny':['10.0.0.1/32']"})
+        registry.handle_changes(now, "b1", "d", shop_change(change));
+    join("b1", {""}, "d", swim::Change::Updated);
+    join("b1", {""}, "d", swim::Change::Failed);
+    EXPECT_EQ(registry.changes().in_force().size(), 3U) << "an offline backend keeps its site";
+    join("b1", {});
+    ASSERT_EQ(registry.changes().in_force().size(), 1U);
+    EXPECT_EQ(registry.changes().in_force().begin()->first.key, "deny");
 }
 
 TEST_F(AcceptedChanges, list_the_replica_of_a_path_only_under_that_path) {

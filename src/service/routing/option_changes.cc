@@ -1,6 +1,7 @@
 #include "service/routing/option_changes.h"
 
 #include <algorithm>
+#include <functional>
 #include <tuple>
 #include <utility>
 
@@ -28,8 +29,10 @@ bool supersedes(const OptionChange& later, const OptionChange& earlier) {
 std::size_t stored_bytes(const OptionChange& change) {
     constexpr std::size_t fixed_bytes = 350;
     constexpr std::size_t writer_bytes = 60;
+    constexpr std::size_t digest_bytes = 45;
     return fixed_bytes + render_options(change.value()).size() +
-           (change.replaces.size() * writer_bytes);
+           (change.replaces.size() * writer_bytes) +
+           ((change.history.replaced.size() + change.history.revoked.size()) * digest_bytes);
 }
 
 std::uint64_t change_hash(const OptionChange& change) {
@@ -58,15 +61,16 @@ OptionInForce strictest_of(const std::vector<const OptionChange*>& changes) {
     return all_new == changes.end() ? result : OptionInForce{**all_new};
 }
 
-std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& latest) {
-    std::vector<const OptionChange*> changes;
+/// A machine that was restored or cut off may record a value that the cluster has already replaced.
+bool repeats_older_value(const OptionChange& change, const OptionChange& other) {
+    return change.source != ChangeSource::Set && !other.is_cleared &&
+           (!is_access_key(change.key) || allows_more(change.alone(), other.alone())) &&
+           other.history.replacer_of(change.alone()) && !change.history.replacer_of(other.alone());
+}
+
+OptionInForce resolve_concurrent(std::vector<const OptionChange*> changes) {
     std::set<std::string> machines;
-    for (const OptionChange& each : latest) {
-        if (each.is_cleared) continue;
-        changes.push_back(&each);
-        machines.insert(each.machine);
-    }
-    if (changes.empty()) return std::nullopt;
+    for (const OptionChange* const each : changes) machines.insert(each->machine);
     OptionInForce result{*changes.front()};
     const auto agrees = [&result](const OptionChange* each) {
         return each->has_effect_of(result.change);
@@ -85,7 +89,39 @@ std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& la
     return result;
 }
 
+std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& latest) {
+    std::vector<const OptionChange*> changes;
+    OptionHistory history{.is_complete = true};
+    for (const OptionChange& each : latest) {
+        if (each.is_cleared) continue;
+        changes.push_back(&each);
+        history.add(each.history);
+    }
+    if (changes.empty()) return std::nullopt;
+    std::vector<const OptionChange*> current = changes;
+    std::erase_if(current, [&latest](const OptionChange* each) {
+        return std::ranges::any_of(latest, std::bind_front(repeats_older_value, std::cref(*each)));
+    });
+    OptionInForce result = resolve_concurrent(current.empty() ? changes : current);
+    for (const OptionChange* const each : changes) {
+        if (each->alone() == result.change.alone()) continue;
+        history.add(
+            OptionHistory{.replaced = {{digests_of(each->alone()).value, ChangeSource::Serve}},
+                          .is_complete = true});
+    }
+    result.change.history = std::move(history);
+    return result;
+}
+
 }  // namespace
+
+Options OptionChange::alone() const {
+    return only_option(key, value());
+}
+
+Options OptionChange::applied_to(const Options& announced) const {
+    return history.in_force(key, alone(), only_option(key, announced));
+}
 
 bool OptionChange::is_unset() const {
     return has_same_option(key, value(), {});
@@ -98,16 +134,6 @@ bool OptionChange::has_effect_of(const OptionChange& other) const {
 
 std::string OptionChange::origin() const {
     return fmt::format("on {} at {}", machine, rfc3339(at));
-}
-
-bool are_disjoint(const Options& a, const Options& b) {
-    if (!a.basic_auth.empty() && !b.basic_auth.empty()) {
-        return std::ranges::find_first_of(a.basic_auth, b.basic_auth) == a.basic_auth.end();
-    }
-    if (a.allow.empty() || b.allow.empty()) return false;
-    Options merged = a;
-    merge_guards(merged, std::vector{&a, &b});
-    return refuses_everybody(merged);
 }
 
 bool OptionChanges::merge(std::span<const OptionChange> changes) {
@@ -201,6 +227,7 @@ OptionChange OptionChanges::clearing(const SiteOption& option) const {
     change.application.options = SharedOptions(Options{.paths = change.value().paths});
     change.is_cleared = true;
     change.relays.clear();
+    change.history = {};
     std::uint64_t hash = 0;
     for (const OptionChange& each : latest_.at(option)) hash ^= change_hash(each);
     change.writer = fmt::format("{:x}", hash);

@@ -1,4 +1,4 @@
-// The explicit changes of sites' options, as one multi-value register for each option.
+// The changes of sites' options, as one multi-value register for each option.
 //
 // Merging is commutative and idempotent, so nodes that have received the same changes agree.
 // README.md describes the design.
@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "service/application/application.h"
+#include "service/routing/option_history.h"
 #include "service/routing/site_key.h"
 
 namespace scrimp::service {
@@ -46,9 +47,15 @@ struct OptionChange {
         replaces{};  ///< The highest replaced version of each writer.
     /// On a backend, these are the balancers that sent the change. It is empty for its own changes.
     std::set<std::string> relays{};
+    ChangeSource source = ChangeSource::Set;
+    OptionHistory history{};
 
     [[nodiscard]] SiteOption option() const { return {SiteKey::first_of(application), key}; }
     [[nodiscard]] const Options& value() const { return *application.options; }
+    /// Returns value() without its path.
+    [[nodiscard]] Options alone() const;
+    /// Returns the option as it applies to a backend that announces these options.
+    [[nodiscard]] Options applied_to(const Options& announced) const;
     [[nodiscard]] bool is_unset() const;
     [[nodiscard]] bool has_effect_of(const OptionChange& other) const;
     /// Returns "on b1 at 2026-11-23T18:12:31Z".
@@ -61,9 +68,6 @@ struct OptionInForce {
     std::set<std::string> conflicting{};  ///< The machines whose concurrent changes differ.
     bool rejects_everybody = false;       ///< The conflict leaves no client that is safe to allow.
 };
-
-/// Returns true if both set `allow` or `basic-auth`, and no client passes both.
-[[nodiscard]] bool are_disjoint(const Options& a, const Options& b);
 
 class OptionChanges {
   public:
@@ -85,6 +89,8 @@ class OptionChanges {
     [[nodiscard]] const OptionInForce* find(const SiteOption& option) const;
 
     [[nodiscard]] bool is_full() const { return bytes_ > option_changes_bytes_max; }
+    /// Edits of further options may use only half of the space, so that `set` keeps working.
+    [[nodiscard]] bool has_spare_room() const { return bytes_ < option_changes_bytes_max / 2; }
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
     /// Identifies the set of changes. It is empty if there are none.
     [[nodiscard]] std::string digest() const;

@@ -42,10 +42,10 @@ std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> s
                                                std::int64_t port,
                                                std::span<const SupersededOption> superseded) {
     std::vector<OverruledOption> found;
-    for (const auto& [option, origin] : superseded) {
+    for (const auto& [option, origin, is_weaker] : superseded) {
         const SiteKey& site = option.site;
         if (site.listen_port() == port && (site.domain.empty() || site.domain == domain.text())) {
-            found.push_back({site.path, option.key, {}, origin});
+            found.push_back({site.path, option.key, {}, origin, is_weaker});
         }
     }
     for (const UpstreamStatus& own : statuses) {
@@ -56,7 +56,8 @@ std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> s
             continue;
         for (const std::string_view key : differing_keys(*own.application, *routed)) {
             found.push_back({std::string(without_slash(paths_of(*routed).front())),
-                             std::string(key), dissenters(statuses, own, key)});
+                             std::string(key), dissenters(statuses, own, key), "",
+                             falls_short(key, *routed->options, *own.application->options, false)});
         }
     }
     return found;
@@ -67,6 +68,7 @@ void visit_fields(StructFields& json, OverruledOption& option) {
     json.required("key", option.key);
     json.required("machines", option.machines, {.entries = dissenters_max});
     json.unless_empty("changed", option.changed);
+    json.unless_empty("weaker", option.is_weaker);
 }
 
 }  // namespace scrimp::service

@@ -18,7 +18,8 @@ struct OverruledOption {
     /// The first backends of the site that announce another value. If there are none, the cause is
     /// a rule that the balancer has or remembers.
     std::vector<std::string> machines;
-    std::string changed{};  ///< If a later change applies, this is its OptionChange::origin().
+    std::string changed{};   ///< If a later change applies, this is its OptionChange::origin().
+    bool is_weaker = false;  ///< See falls_short().
     friend bool operator==(const OverruledOption&, const OverruledOption&) = default;
 };
 

@@ -179,6 +179,9 @@ class Registry {
         const std::string& member, const std::set<SiteKey>& hosts) const;
     /// Returns the options that the member announces with another value than their latest change.
     [[nodiscard]] std::span<const SupersededOption> superseded(const std::string& member) const;
+    /// Returns the values that backends, running or not, have for the options of these changes.
+    [[nodiscard]] std::vector<FileValue> values_replaced_by(
+        std::span<const OptionChange> changes) const;
     /// Like applications_of(), but without the option changes.
     [[nodiscard]] std::span<const Application> announced_by(const std::string& member) const;
     [[nodiscard]] const RoutingPolicy& policy() const;

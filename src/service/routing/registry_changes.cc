@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/sorted.h"
+#include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/registry_state.h"
 #include "service/routing/route_index.h"
@@ -130,6 +131,40 @@ void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
     sort_and_deduplicate(next.closed);
 }
 
+void Registry::State::end_changes() {
+    const OptionChanges& changes = sites.changes();
+    if (is_simulated || changes.in_force().empty()) return;
+    std::set<SiteKey> served;
+    const auto add = [&](const Application& application) {
+        for (SiteKey& site : SiteKey::all_of(application)) {
+            if (!changes.on_host(site).empty()) served.insert(std::move(site));
+        }
+    };
+    // A backend that is rejected or offline still has its sites.
+    for (const auto& [name, backend] : backends) {
+        std::ranges::for_each(backend.announced().applications, add);
+        std::ranges::for_each(backend.announced().misread, add);
+    }
+    const auto is_forgotten = [this](const std::string& member) {
+        return forgotten.contains(member);
+    };
+    sites.visit_sites([&](const SiteRecord& site, bool) {
+        if (site.members.empty() || !std::ranges::all_of(site.members, is_forgotten))
+            add(site.application);
+    });
+    std::vector<OptionChange> cleared;
+    for (const auto& [option, found] : changes.in_force()) {
+        SiteKey site = option.site;
+        if (found.change.is_inner) site.path = found.change.within;
+        // A file may be missing only for a moment, so its site must not lose a guard.
+        if (sites_with_changes.contains(site) && !served.contains(site) &&
+            !has_guard(found.change.value()))
+            cleared.push_back(changes.clearing(option));
+    }
+    sites_with_changes = std::move(served);
+    sites.merge_changes(cleared);
+}
+
 bool Registry::State::release_changes(std::string_view subject) {
     RoutingTable announced;
     for (const SiteMemory::Announced& each : admitted_applications())
@@ -191,6 +226,34 @@ std::span<const SupersededOption> Registry::superseded(const std::string& member
     const auto known = state_->member_changes.find(member);
     if (known == state_->member_changes.end()) return {};
     return known->second.superseded;
+}
+
+std::vector<FileValue> Registry::values_replaced_by(std::span<const OptionChange> changes) const {
+    std::multimap<SiteKey, std::string> keys;
+    for (const OptionChange& each : changes) {
+        if (each.source == ChangeSource::Set) keys.emplace(each.option().site, each.key);
+    }
+    if (keys.empty()) return {};
+    std::set<FileValue> values;
+    const auto add = [&](const Application& application) {
+        for (const SiteKey& site : SiteKey::all_of(application)) {
+            for (auto [at, end] = keys.equal_range(site); at != end; ++at)
+                values.insert(file_value(application, {{{site.port, "", site.path}, at->second}}));
+        }
+    };
+    for (const auto& [name, backend] : state_->backends) {
+        std::ranges::for_each(backend.announced().applications, add);
+        std::ranges::for_each(backend.in_force().applications, add);
+    }
+    for (const FailoverRecord& each : state_->failovers.records())
+        std::ranges::for_each(each.guards, add);
+    for (const RuleRecord& rule : state_->sites.records().rules) {
+        const SiteKey site = SiteKey::first_of(rule.application);
+        const auto [first, end] = keys.equal_range(site);
+        if (std::any_of(first, end, [&rule](const auto& each) { return each.second == rule.key; }))
+            values.insert(file_value(rule.application, {{{site.port, "", site.path}, rule.key}}));
+    }
+    return {values.begin(), values.end()};
 }
 
 std::span<const Application> Registry::announced_by(const std::string& member) const {

@@ -66,6 +66,7 @@ struct Registry::State {
     std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
     SiteMemory sites;
     std::map<std::string, MemberChanges> member_changes;
+    std::set<SiteKey> sites_with_changes;  ///< Those that had a backend in the latest table.
     Instant changes_awaited_until = Instant::min();  ///< The next table waits until this time.
     /// Set by expect_changes(). A library user that never fetches changes must not await them.
     bool exchanges_changes = false;
@@ -137,6 +138,8 @@ struct Registry::State {
     void change_announcements();
     void close_unfetched(RoutingTable& next, TableBuild& build,
                          std::span<const SiteMemory::Announced> announced);
+    /// Clears the changes of the sites that have lost their last backend, except for guards.
+    void end_changes();
     /// Clears the changes of `subject` that no member's application receives.
     bool release_changes(std::string_view subject);
 

@@ -114,6 +114,7 @@ void Registry::State::rebuild() {
     TableBuild build(policy, sites);
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
+    end_changes();
     settle_failovers(build);
     for (const SiteHolder& winner : ties.winners()) build.builder.prefer(winner.place);
     RoutingTable next =

@@ -411,9 +411,9 @@ void SiteMemory::follow_changes(const Present& present, const SiteKey& site, Ent
         if (rule.is_withdrawn || rule.is_announced) continue;
         const OptionChange* const change = change_of_rule(changes_, site, rule);
         if (change == nullptr) continue;
-        if (!change->is_unset()) {
-            Options options = *rule.application.options;
-            copy_option(key, change->value(), options);
+        Options options = *rule.application.options;
+        if (const Options value = change->applied_to(options); value != Options()) {
+            copy_option(key, value, options);
             rule.application.options = SharedOptions(std::move(options));
             continue;
         }

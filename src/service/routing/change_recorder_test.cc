@@ -1,0 +1,218 @@
+#include "service/routing/change_recorder.h"
+
+#include <gtest/gtest.h>
+
+#include "service/application/options_json.h"
+#include "service/application/single_option.h"
+#include "service/routing/change_records.h"
+#include "service/routing/changed_applications.h"
+
+namespace scrimp::service {
+namespace {
+
+using enum ChangeSource;
+
+/// One machine's file for a.example, and the cluster's changes.
+class RecordedOption : public testing::Test {
+  protected:
+    /// `value` has one letter for each user or network, and is empty if the option is not set.
+    [[nodiscard]] Application site_with(const std::string& value) const {
+        Options options;
+        for (const char each : value) {
+            const Network network =
+                parse_network("10.0.0." + std::to_string(int{each}) + "/32").value();
+            if (key == "allow") options.allow.push_back(network);
+            if (key == "deny") options.deny.push_back(network);
+            if (key == "basic-auth")
+                options.basic_auth.push_back({{each}, "$1$salt$abcdefghijklmnopqrstuv"});
+        }
+        if (key == "host-header") options.host_header = value;
+        return {.name = Name::parse("shop").value(),
+                .listen_port = 443,
+                .application_port = 8080,
+                .domains = {Domain::parse(domain).value()},
+                .options = SharedOptions(std::move(options))};
+    }
+
+    void write(ChangeSource source, const std::string& value, bool drops_guards = false) {
+        const std::array files{site_with(value)};
+        OptionCommand command{.drops_guards = drops_guards};
+        (source == Set ? command.set
+                       : command.served) = {file_value(files[0], {{{443, domain}, key}})};
+        if (source != File) recorder.begin_command(command);
+        Json stored;
+        write_changes(stored, recorder.record(++now, files, changes));
+        changes.merge(read_changes(stored));
+    }
+
+    /// Checks what applies to a backend whose file has `announced`.
+    [[nodiscard]] testing::AssertionResult gives(const std::string& announced,
+                                                 const std::string& expected) const {
+        const Application found = effective_applications({site_with(announced)}, changes).at(0);
+        if (found == site_with(expected)) return testing::AssertionSuccess();
+        return testing::AssertionFailure() << key << ": " << render_options(*found.options);
+    }
+
+    void start_over(const std::string& option, const std::string& first) {
+        key = option;
+        changes = {};
+        recorder = {"b1", "w"};
+        write(File, first);
+    }
+
+    std::string key;
+    std::string domain = "a.example";
+    ChangeRecorder recorder{"b1", "w"};
+    OptionChanges changes;
+    std::int64_t now = 1;
+};
+
+TEST_F(RecordedOption, is_stale_only_if_it_would_undo_a_stronger_source) {
+    struct Row {
+        std::string key;
+        std::vector<std::pair<ChangeSource, std::string>> steps;  // They follow a file with "ab".
+        std::string expected;
+    };
+    const std::vector<Row> rows = {
+        {"basic-auth", {{Set, "a"}, {File, "ab"}}, "a"},
+        {"basic-auth", {{Set, "a"}, {Serve, "ab"}}, "a"},
+        {"basic-auth", {{Set, "a"}, {Set, "ab"}}, "ab"},
+        {"basic-auth", {{Set, "a"}, {File, "abc"}}, "ac"},
+        {"basic-auth", {{Set, "c"}, {File, "d"}}, "d"},
+        {"basic-auth", {{Serve, "c"}, {File, "ab"}}, "c"},
+        {"basic-auth", {{Serve, "c"}, {Serve, "ab"}}, "ab"},
+        {"basic-auth", {{File, "c"}, {File, "ab"}}, "ab"},
+        {"basic-auth", {{Set, ""}, {File, "ab"}}, "ab"},
+        {"allow", {{Set, "a"}, {File, "bc"}}, "c"},
+        {"allow", {{File, ""}, {Set, "c"}, {File, ""}}, "c"},
+        {"allow", {{File, ""}, {Set, "c"}, {Serve, ""}}, "c"},
+        {"allow", {{File, "a"}, {File, ""}}, ""},
+        {"deny", {{Set, "abc"}, {File, "d"}}, "cd"},
+        {"deny", {{File, "abc"}, {File, "ab"}}, "ab"},
+        {"host-header", {{Set, "c"}, {Serve, "ab"}}, "c"},
+        {"host-header", {{Set, "c"}, {File, "d"}}, "d"},
+        {"host-header", {{Set, "c"}, {File, ""}}, ""},
+        {"host-header", {{Serve, "c"}, {File, "ab"}}, "ab"},
+    };
+    for (const Row& row : rows) {
+        start_over(row.key, "ab");
+        for (const auto& [source, value] : row.steps) write(source, value);
+        EXPECT_TRUE(gives(row.steps.back().second, row.expected)) << "row " << &row - rows.data();
+    }
+}
+
+TEST_F(RecordedOption, keeps_the_latest_values_when_its_history_is_full) {
+    start_over("host-header", "");
+    const std::size_t count = 2 * history_digests_max;
+    for (std::size_t number = 0; number < count; ++number) write(Set, "h" + std::to_string(number));
+    for (std::size_t number = count - history_digests_max; number < count; ++number)
+        write(File, "h" + std::to_string(number));
+    EXPECT_EQ(changes.all().at(0).source, Set);
+    EXPECT_EQ(changes.all().at(0).history.replaced.size(), history_digests_max);
+}
+
+TEST_F(RecordedOption, is_dropped_by_serve_on_request) {
+    start_over("allow", "");
+    write(Set, "a");
+    write(Serve, "", true);
+    EXPECT_TRUE(gives("", ""));
+}
+
+TEST_F(RecordedOption, tightens_other_backends_at_once_and_relaxes_only_its_own) {
+    start_over("basic-auth", "ab");
+    write(File, "a");
+    EXPECT_TRUE(gives("ab", "a"));
+    write(File, "ac");
+    EXPECT_TRUE(gives("a", "a"));
+    write(File, "");
+    EXPECT_TRUE(gives("ac", "ac"));
+}
+
+TEST_F(RecordedOption, does_not_return_to_other_backends_with_one_restored_file) {
+    start_over("basic-auth", "a");
+    write(File, "b");
+    write(File, "a");
+    EXPECT_TRUE(gives("b", "b"));
+}
+
+TEST_F(RecordedOption, is_removed_only_where_a_backend_has_the_removed_value) {
+    for (const char* const option : {"basic-auth", "allow", "deny", "host-header"}) {
+        start_over(option, "a");
+        write(Set, "");
+        EXPECT_TRUE(gives("a", ""));
+        EXPECT_TRUE(gives("b", "b"));
+    }
+}
+
+TEST_F(RecordedOption, notices_an_edit_while_stopped_but_not_without_its_state) {
+    start_over("basic-auth", "ab");
+    recorder = {"b1", "w2", recorder.values()};
+    write(File, "a");
+    EXPECT_TRUE(gives("ab", "a"));
+    recorder = {"b1", "w3"};
+    write(File, "ab");
+    EXPECT_TRUE(gives("ab", "a"));
+}
+
+TEST_F(RecordedOption, leaves_no_trace_of_an_undone_command) {
+    for (const ChangeSource source : {Serve, Set}) {
+        start_over("basic-auth", "a");
+        write(source, "ab");
+        recorder.undo_command();
+        write(File, "a");
+        EXPECT_TRUE(changes.in_force().empty());
+    }
+}
+
+TEST_F(RecordedOption, follows_a_renamed_domain_and_its_return) {
+    start_over("basic-auth", "ab");
+    write(Set, "a");
+    domain = "b.example";
+    write(File, "a");
+    EXPECT_TRUE(gives("ab", "a"));
+    write(Set, "c");
+    domain = "a.example";
+    write(File, "c");
+    EXPECT_TRUE(gives("a", "c"));
+}
+
+TEST_F(RecordedOption, has_no_conflict_when_another_backend_follows_a_rename) {
+    start_over("host-header", "");
+    write(Set, "a");
+    ChangeRecorder other("b2", "w2", recorder.values());
+    const OptionChanges before = changes;
+    domain = "b.example";
+    write(File, "");
+    changes.merge(other.record(now, std::array{site_with("a")}, before));
+    EXPECT_TRUE(changes.find({{443, domain}, key})->conflicting.empty());
+    EXPECT_TRUE(gives("a", ""));
+}
+
+TEST_F(RecordedOption, of_version_0_4_supersedes_every_value_until_it_is_edited) {
+    start_over("basic-auth", "a");
+    write(Set, "b");
+    OptionChange stored = changes.all().at(0);
+    stored.history = {};
+    changes = {};
+    changes.merge({&stored, 1});
+    recorder = {"b2", "w2", std::array{file_value(site_with("c"), {{{443, domain}, key}})}};
+    write(File, "c");
+    EXPECT_TRUE(gives("c", "b"));
+    write(File, "d");
+    EXPECT_TRUE(gives("c", "d"));
+}
+
+TEST(FallsShort, unless_the_guard_is_as_strict_or_its_password_was_replaced) {
+    const auto users = [](std::vector<Credential> all) {
+        return Options{.basic_auth = std::move(all)};
+    };
+    const Options old = users({{"ann", "old"}});
+    EXPECT_TRUE(falls_short("basic-auth", {}, old, true));
+    EXPECT_TRUE(falls_short("basic-auth", users({{"ann", "new"}}), old, false));
+    EXPECT_FALSE(falls_short("basic-auth", users({{"ann", "new"}}), old, true));
+    EXPECT_TRUE(falls_short("basic-auth", users({{"ann", "old"}, {"bob", "x"}}), old, true));
+    EXPECT_FALSE(falls_short("basic-auth", old, {}, false));
+}
+
+}  // namespace
+}  // namespace scrimp::service
