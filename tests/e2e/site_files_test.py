@@ -47,8 +47,8 @@ class SiteFiles(Planning):
         for other, status, message in (
                 (entry(OTHER, 8081), WELL, "2 applications, well configured"),
                 (entry(OTHER), DEGRADED, f"{OTHER} reaches the same application"),
-                (entry(OTHER, 8081, allow=None), DEGRADED, f"allow of {OTHER} is empty"),
-                (entry(OTHER, 8081, path_options=[{"path": "/a", "basic-auth": None}]), DEGRADED,
+                (entry(OTHER, 8081, allow=None), WELL, f"allow of {OTHER} is empty"),
+                (entry(OTHER, 8081, path_options=[{"path": "/a", "basic-auth": None}]), WELL,
                  f"basic-auth of {OTHER}/a is empty"),
                 (entry(port=8081, name="rival"), DEGRADED, "would reject"),
                 (entry(OTHER, 8081, forward_auth="sso/check"), WELL, "returns 503 unless"),
@@ -57,6 +57,11 @@ class SiteFiles(Planning):
         self.offline(guarded, self.draft(entry(OTHER)), "--drop-guards", status=WELL)
         self.assertIn("does not exist", self.offline(guarded, "missing.json", status=USAGE))
 
+    def test_validate_rejects_more_files_than_a_node_reads(self):
+        files = [self.draft(entry(f"s{each}.{WEB}"), name=f"s{each}") for each in range(1001)]
+        self.offline(*files[1:], status=WELL)
+        self.assertIn("more than 1000", self.offline(*files, status=USAGE))
+
     def test_validate_and_reload_compare_files_with_the_cluster(self):
         guarded = entry(basic_auth=[USER])
         self.assertIn(f"access: {WEB}: not served -> basic auth", self.install(guarded))
@@ -64,6 +69,8 @@ class SiteFiles(Planning):
                 ([guarded], WELL, "access does not change"),
                 ([entry(basic_auth=[user("new")])], WELL, "(changed)"),
                 ([entry()], DEGRADED, "basic auth -> everybody"),
+                ([entry(basic_auth=None)], DEGRADED, "basic auth -> everybody"),
+                ([guarded, entry(OTHER, 8081, forward_auth="sso/check")], WELL, "would reject"),
                 ([guarded, entry(OTHER)], DEGRADED, "reaches the same application"),
                 ([guarded | {"forward-auth": "sso/check"}], DEGRADED, "would return 503")):
             for name in ("sites", "temporary"):
@@ -77,7 +84,8 @@ class SiteFiles(Planning):
         script = script.replace("/etc/scrimplb/applications.d", f"{self.directory}/apps-lb1")
         script = script.replace("-g scrimplb", "")
         shell = f'scrimplb() {{ {SCRIMPLB} "$@" --config-file {self.lb.node.config_path}; }}\n'
-        for keys, status in (({"allow": [OFFICE]}, WELL), ({}, DEGRADED)):
+        for keys, status in (({"allow": [OFFICE]}, WELL), ({}, DEGRADED),
+                             ({"allow": ["0.0.0.0/0"]}, DEGRADED)):
             self.draft(entry(**keys))
             done = subprocess.run(["sh", "-c", shell + script], cwd=self.directory,
                                   capture_output=True, check=False)

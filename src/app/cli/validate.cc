@@ -33,7 +33,7 @@ constexpr const char* validate_footer =
     "You can also check site files before you install them. They are checked together, and "
     "against\n"
     "the cluster if a node runs here. The command exits with 3 if they would remove or bypass a\n"
-    "guard, or if a site would not be served. If there are errors, it prints one per line and\n"
+    "guard, or take down a site. If the files have errors, it prints one per line and\n"
     "exits with 2. --fix prints a corrected copy without comments, and does not modify your file.\n"
     "Examples:\n"
     "  scrimplb validate\n"

@@ -139,9 +139,21 @@ FileUse use_of(const std::string& file) {
 
 }  // namespace
 
+Result<void> check_directory_size(const std::string& subject, std::size_t files,
+                                  std::size_t bytes) {
+    if (files > service::applications_max) {
+        return fail(subject + " has more than " + std::to_string(service::applications_max) +
+                    " JSON files");
+    }
+    if (bytes <= config_bytes_max) return {};
+    return fail("the JSON files of " + subject + " hold more than " +
+                std::to_string(config_bytes_max) + " bytes");
+}
+
 Result<std::vector<TextFile>> read_application_files(const std::string& directory) {
     namespace fs = std::filesystem;
     std::error_code error;
+    const std::string subject = "'" + directory + "'";
     std::vector<std::string> paths;
     for (fs::directory_iterator entry(directory, error), end; !error && entry != end;
          entry.increment(error)) {
@@ -152,10 +164,8 @@ Result<std::vector<TextFile>> read_application_files(const std::string& director
             continue;
         }
         paths.push_back(path.string());
-        if (paths.size() > service::applications_max) {
-            return fail("'" + directory + "' has more than " +
-                        std::to_string(service::applications_max) + " JSON files");
-        }
+        if (const auto fits = check_directory_size(subject, paths.size(), 0); !fits)
+            return tl::unexpected(fits.error());
     }
     if (error) return fail("cannot read the directory '" + directory + "': " + error.message());
     std::ranges::sort(paths);
@@ -169,10 +179,8 @@ Result<std::vector<TextFile>> read_application_files(const std::string& director
         auto text = runtime::read_file(path, config_bytes_max);
         if (text && !*text) continue;  // Removed since the directory was listed.
         bytes += text ? (*text)->size() : 0;
-        if (bytes > config_bytes_max) {
-            return fail("the JSON files of '" + directory + "' hold more than " +
-                        std::to_string(config_bytes_max) + " bytes");
-        }
+        if (const auto fits = check_directory_size(subject, 0, bytes); !fits)
+            return tl::unexpected(fits.error());
         if (text) {
             files.push_back({.path = std::move(path), .text = **std::move(text)});
         } else {

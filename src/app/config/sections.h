@@ -117,6 +117,10 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 /// `config`, if the applications exceed what a node can announce.
 [[nodiscard]] Result<void> adopt_applications(const GatheredApplications& gathered, Config& config);
 
+/// Fails if a node would not read so many application files. The error begins with `subject`.
+[[nodiscard]] Result<void> check_directory_size(const std::string& subject, std::size_t files,
+                                                std::size_t bytes);
+
 /// The application files of a directory, sorted by path. Fails if the directory
 /// cannot be read, or has too many files or bytes. A file that cannot be read has the error in
 /// place of its text.

@@ -7,9 +7,11 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "app/config/sections.h"
 #include "app/setup/machine_facts.h"
 #include "app/setup/plan_review.h"
 #include "base/sorted.h"
+#include "service/application/metadata.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -17,6 +19,13 @@ namespace {
 
 std::string file_name_of(const std::string& path) {
     return std::filesystem::path(path).filename();
+}
+
+Result<void> check_announceable(const std::vector<service::Application>& applications) {
+    const auto encoded =
+        service::encode_metadata(service::Role::Backend, service::with_paths_apart(applications));
+    if (encoded) return {};
+    return fail("with these files, the node " + encoded.error().message);
 }
 
 Result<plan::FileReview> review_in_cluster(const std::vector<TextFile>& files,
@@ -54,6 +63,10 @@ Result<plan::FileReview> review_in_cluster(const std::vector<TextFile>& files,
         notes.push_back(fmt::format("this check assumes that you replace '{}' in {}",
                                     each.name.text(), local.path));
     }
+    std::vector<service::Application> all = kept;
+    all.insert(all.end(), after.begin(), after.end());
+    if (const Result<void> fits = check_announceable(all); !fits)
+        return tl::unexpected(fits.error());
     const std::vector<std::string> names = plan::replacing(replaced, after).names;
     std::ranges::copy_if(kept, std::back_inserter(after), [&names](const auto& each) {
         return std::ranges::binary_search(names, each.name.folded());
@@ -61,7 +74,10 @@ Result<plan::FileReview> review_in_cluster(const std::vector<TextFile>& files,
     plan::Proposal proposal = plan::replacing(replaced, after);
     proposal.lists_all_rejections = true;
     const ReviewedPlan reviewed = evaluate_proposal(std::move(proposal), after, machine, node);
-    plan::FileReview review = plan::review_files(reviewed.evaluations);
+    std::set<std::string> served;
+    for (const plan::LocalApplication& each : *installed)
+        served.insert(each.application.name.folded());
+    plan::FileReview review = plan::review_files(reviewed.evaluations, served);
     review.notes.insert(review.notes.end(), notes.begin(), notes.end());
     machine.facts.changes.merge(reviewed.changes);
     for (const Problem& each : plan::option_problems(after, machine.facts.changes, false))
@@ -79,11 +95,17 @@ Result<plan::FileReview> review_in_cluster(const std::vector<TextFile>& files,
 Result<plan::FileReview> check_files_together(std::vector<TextFile> files,
                                               const std::optional<LocalNode>& node) {
     std::ranges::sort(files, {}, &TextFile::path);
+    std::size_t bytes = 0;
+    for (const TextFile& each : files) bytes += each.text->size();
+    if (const auto fits = check_directory_size("the list", files.size(), bytes); !fits)
+        return tl::unexpected(fits.error());
     ApplicationFiles all;
     all.set_files(files);
     const GatheredApplications gathered = all.gather();
     if (!gathered.mistakes.empty())
         return fail(fmt::format("{}", fmt::join(gathered.mistakes, "\n")));
+    if (const Result<void> fits = check_announceable(gathered.applications); !fits)
+        return tl::unexpected(fits.error());
     Result<plan::FileReview> review = node ? review_in_cluster(files, gathered.applications, *node)
                                            : plan::review_offline(gathered.applications);
     if (!review) return review;
@@ -93,7 +115,7 @@ Result<plan::FileReview> check_files_together(std::vector<TextFile> files,
         const Json json =
             parse_edited_json(*file.text, {.bytes_max = file.text->size()}).value_or(Json::array());
         std::ranges::move(plan::empty_guards(plan::ApplicationFile::from_json(json)),
-                          std::back_inserter(review->openings));
+                          std::back_inserter(review->warnings));
     }
     return review;
 }

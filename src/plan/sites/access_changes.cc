@@ -69,6 +69,10 @@ std::string describe_access(const RouteMatcher* receiver, bool names_users) {
                                  : describe_guards(receiver->options(), names_users);
 }
 
+bool allows_all(const Options& options) {
+    return std::ranges::count(options.allow, 0, &Network::prefix) > 0;
+}
+
 std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSample& sample) {
     const RouteMatcher* const before = sample.before;
     const RouteMatcher* const after = sample.after;
@@ -89,9 +93,12 @@ std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSampl
     if (change.before == change.after) change.after += " (changed)";
     if (before != nullptr && is_served) {
         change.weakened = weakened_keys(after->options(), before->options());
-        change.loses_guard = service::without_slash(before->path).size() >
-                                 service::without_slash(after->path).size() ||
-                             !service::missing_guards(after->options(), before->options()).empty();
+        change.loses_guard =
+            service::without_slash(before->path).size() >
+                service::without_slash(after->path).size() ||
+            !service::missing_guards(after->options(), before->options()).empty() ||
+            (allows_all(after->options()) && !before->options().allow.empty() &&
+             !allows_all(before->options()));
     }
     change.closes = was_served && after != nullptr && after->is_closed();
     if (sample.kind != RouteSample::Kind::Path && change.weakened.empty()) return std::nullopt;

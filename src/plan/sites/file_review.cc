@@ -1,11 +1,13 @@
 #include "plan/sites/file_review.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "base/sorted.h"
+#include "base/strings.h"
 #include "plan/sites/access_changes.h"
 #include "service/application/option_rows.h"
 #include "service/routing/registry.h"
@@ -39,7 +41,7 @@ Proposal replacing(const std::vector<service::Application>& before,
     return proposal;
 }
 
-FileReview review_files(const Evaluations& evaluations) {
+FileReview review_files(const Evaluations& evaluations, const std::set<std::string>& installed) {
     Evaluations judged = evaluations;
     std::set<std::string> outages;
     for (Evaluation& evaluation : judged.balancers) {
@@ -48,8 +50,15 @@ FileReview review_files(const Evaluations& evaluations) {
             if (!change.loses_guard && !is_older) change.weakened.clear();
             if (change.closes) outages.insert(change.site.label + " would return 503");
         }
+        std::erase_if(evaluation.rejections, [&installed](const Rejection& each) {
+            return each.is_old ||
+                   (each.application.empty() ? installed.empty()
+                                             : !installed.contains(lower(each.application)));
+        });
     }
-    const Review review = review_plan({}, judged);
+    Review review = review_plan({}, judged);
+    std::ranges::set_difference(review_plan({}, evaluations).rejections, review.rejections,
+                                std::back_inserter(review.bypasses));
     outages.insert(review.rejections.begin(), review.rejections.end());
     outages.insert(review.lost_logins.begin(), review.lost_logins.end());
     return {review.access,

@@ -1,6 +1,7 @@
 // Judges files that a person has written, for `validate` and `reload`.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,8 +22,10 @@ struct FileReview {
 [[nodiscard]] Proposal replacing(const std::vector<service::Application>& before,
                                  const std::vector<service::Application>& after);
 
-/// A file may give a guard another value, but must not remove it or open a way around it.
-[[nodiscard]] FileReview review_files(const Evaluations& evaluations);
+/// A file may give a guard another value, but must not remove it or open a way around it. A
+/// rejection is an outage only if it is new, and its application is among the `installed` names.
+[[nodiscard]] FileReview review_files(const Evaluations& evaluations,
+                                      const std::set<std::string>& installed = {});
 
 /// Reviews the applications without a cluster, as if they were all that a new balancer serves.
 [[nodiscard]] FileReview review_offline(const std::vector<service::Application>& applications);
