@@ -1,6 +1,8 @@
 """`set` and `unset` change a site for the whole cluster, and no failure undoes that."""
 
 import base64
+import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -8,10 +10,10 @@ import shutil
 import unittest
 
 from harness.case import WEB
-from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, VISITOR, WELL, site
+from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, VISITOR, WELL, Visitors, site
 from harness.node import SCRIMPLB
 from harness.process import run, try_run
-from harness.released import RELEASE_0_3, released_program
+from harness.released import LATEST_RELEASE, RELEASE_0_3, released_program
 from harness.wait import wait_until
 from planning_test import OTHER, Planning
 
@@ -55,6 +57,12 @@ class SharedCase(Planning):
 
         wait_until(is_served, PATIENCE, f"{host.name} serves the site")
         self.lb.wait_for_old_workers()
+
+    def restart(self, host, program):
+        host.node.stop()
+        host.node.program = program
+        host.start()
+        self.wait_together()
 
     def edit(self, host, keys):
         path = pathlib.Path(self.directory, f"apps-{host.name}", f"{WEB}.json")
@@ -144,6 +152,51 @@ class Changes(SharedCase):
         self.wait_served_by(b2, "third")
         b1.wait_problem("option-superseded", "changed on b2")
 
+    def test_an_unchanged_file_does_not_bring_back_a_replaced_password(self):
+        b1 = self.join("b1")
+        self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
+        self.edit(b1, {"basic-auth": [user("old")]})
+        self.assertIn("superseded", b1.must("reload"))
+        self.assertEqual(self.accepted(), ["new"])
+        self.scrimplb(b1, "set", WEB, "basic-auth", user("old"))
+        self.assertEqual(self.accepted(), ["old"])
+
+    def test_a_removed_guard_is_remembered_only_against_its_value(self):
+        b1, b2 = self.join("b1"), self.backend("b2", config=self.own_folder("b2"))
+        self.wait_together()
+        self.scrimplb(b1, "unset", WEB, "basic-auth")
+        serve = ("serve", WEB, "8080", "--basic-auth")
+        self.assertIn(f"scrimplb set {WEB} basic-auth",
+                      self.scrimplb(b2, *serve, user("old"), status=DEGRADED))
+        self.assertEqual(self.lb.get().status, 200)
+        self.scrimplb(b2, *serve, user("new"))
+        self.assertEqual(self.accepted(), ["new"])
+
+    def test_a_script_does_not_drop_a_guard_that_set_has_added(self):
+        b1 = self.join("b1")
+        self.scrimplb(b1, "set", WEB, "allow", OFFICE)
+        serve = ("serve", WEB, "8080", "--basic-auth", user("old"))
+        self.assertNotIn("dropped", self.scrimplb(b1, *serve))
+        self.assertEqual(self.accepted(), [])
+        self.scrimplb(b1, "set", WEB, "allow", OFFICE)
+        self.scrimplb(b1, *serve, "--drop-guards")
+        self.assertEqual(self.accepted(), ["old"])
+
+    def test_set_changes_the_site_of_a_container(self):
+        b1 = self.backend("b1", config=self.own_folder("b1"))
+        self.wait_together()
+        labelled = site(WEB, WEB) | {"basic-auth": [user("old")]}
+        self.write("apps-b1/containers.json", json.dumps(
+            {"containers": [{"id": "1", "name": "wiki", "applications": [labelled]}]}))
+        b1.must("reload")
+        self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
+        self.scrimplb(b1, "set", f"{WEB}/admin", "allow", OFFICE)
+        self.assertEqual(self.accepted(), ["new"])
+        self.assertEqual(self.lb.get(WEB, "/admin", headers=login("new")).status, 403)
+        self.scrimplb(b1, "unset", f"{WEB}/admin", "allow")
+        self.scrimplb(b1, "unset", WEB, "basic-auth")
+        self.assertEqual(self.lb.get(path="/admin").status, 200)
+
     def test_an_offline_balancer_undoes_a_removal_but_not_a_new_password(self):
         lb2 = self.start_balancer("lb2")
         b1, b2 = self.join("b1"), self.join("b2")
@@ -204,6 +257,17 @@ class Changes(SharedCase):
         self.scrimplb(b2, "set", f"{WEB}/admin", "allow", "192.0.2.1")
         self.scrimplb(b2, "serve", WEB, "8080", "--basic-auth", user("old"), "--force")
         self.assertEqual(self.lb.get(headers=login("old")).status, 403)
+
+    @unittest.skipIf(ENGINE == "haproxy", "HAProxy serves no folders")
+    def test_a_header_does_not_change_who_can_read_a_data_file(self):
+        os.chmod(self.directory, 0o755)
+        self.write("www/members.txt", "private")
+        folder = os.path.dirname(self.write("www/index.html", "home"))
+        self.scrimplb(self.lb, "serve", WEB, folder, "--basic-auth", user("old"))
+        self.scrimplb(self.lb, "set", f"{WEB}/members", "basic-auth", user("new"))
+        self.scrimplb(self.lb, "set", f"{WEB}/members.txt", "response-headers", "X-A=b")
+        self.assertEqual([self.lb.get(path="/members.txt", headers=login(each)).status
+                          for each in ("old", "new")], [401, 200])
 
     @unittest.skipIf(ENGINE == "haproxy", "HAProxy serves no folders")
     def test_a_page_with_a_wider_allow_list_than_its_site_accepts_a_ban(self):
@@ -271,12 +335,6 @@ class Changes(SharedCase):
 
 
 class Upgrade(SharedCase):
-    def restart(self, host, program):
-        host.node.stop()
-        host.node.program = program
-        host.start()
-        self.wait_together()
-
     def test_nobody_gains_access_when_backends_differ(self):
         old = os.environ.get("SCRIMPLB_OLD") or released_program(RELEASE_0_3)
         self.restart(self.lb, old)
@@ -309,6 +367,37 @@ class Upgrade(SharedCase):
         self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
         b1.stop()
         self.wait_served_by(b2, "new")
+
+
+class StoredChanges(SharedCase):
+    def test_those_of_the_latest_release_apply_during_and_after_an_upgrade(self):
+        old = released_program(LATEST_RELEASE)
+        self.restart(self.lb, old)
+        b1, b2 = (self.backend(name, config=self.own_folder(name)) for name in ("b1", "b2"))
+        for host, password in ((b1, "old"), (b2, "third")):
+            self.restart(host, old)
+            run(old, "serve", WEB, "8080", "--basic-auth", user(password), "--deny", VISITOR,
+                "--config-file", host.node.config_path)
+        for words in (("set", WEB, "basic-auth", user("new")), ("unset", WEB, "deny"),
+                      ("set", f"{WEB}/admin", "allow", OFFICE)):
+            run(old, *words, "--config-file", b1.node.config_path)
+        self.lb.wait_for_old_workers()
+        rejected = (("/", "old"), ("/", "third"), ("/admin", "new"))
+        with contextlib.ExitStack() as stack:
+            users, *strangers = (
+                stack.enter_context(Visitors(
+                    functools.partial(self.lb.get, WEB, path, headers=login(password)), 1))
+                for path, password in (("/", "new"), *rejected))
+            for host in (b2, self.lb, b1):
+                self.restart(host, SCRIMPLB)
+                self.wait_served_by(b1, "new")
+                self.wait_served_by(b2, "new")
+            b1.stop()
+            self.wait_served_by(b2, "new")
+        self.assertEqual(set(users.results), {200})
+        self.assertEqual([set(each.results) for each in strangers], [{401}, {401}, {403}])
+        self.edit(b2, {"basic-auth": [user("fourth")]})
+        self.lb.wait_answer(200, headers=login("fourth"))
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 
 import collections
 
-from .sites import GUARDS, SITES, Files, Site, family, keys_at, twin_of
+from .sites import GUARDS, SITES, Files, Options, Site, family, keys_at, twin_of
 
 
 class Model:
@@ -28,7 +28,9 @@ class Model:
         self._waived: dict[Site, set[str]] = collections.defaultdict(set)
         """Guards that the operator has removed, and has not set since."""
         self.shared: dict[Site, set[str]] = collections.defaultdict(set)
-        """Keys that `set` or `unset` may have changed for the whole cluster."""
+        """Keys that a command or an edit may have changed for the whole cluster."""
+        self.typed: dict[Site, set[str]] = collections.defaultdict(set)
+        """Those of them that `set` has changed."""
         self._removed: dict[Site, set[str]] = collections.defaultdict(set)
         """Those of them whose latest change may be a removal, which supersedes all files."""
         self._left_under: dict[str, dict[Site, set[str]]] = {}
@@ -53,12 +55,18 @@ class Model:
         for each in family(site):
             self._waived[each].discard(key)
 
+    def note_edit(self, backend: str, site: Site, options: Options) -> None:
+        before = self.files[backend].get(site)
+        self.shared[site] |= {key for key, value in options.items()
+                              if before is not None and before.get(key) != value}
+
     def confirm_unserve(self, site: Site) -> None:
         """The changes of a site end with its last backend."""
         if self.off or any(site in files for files in self.files.values()):
             return
         for each in family(site):
             self.shared[each].clear()
+            self.typed[each].clear()
             self._removed[each].clear()
 
     def ask(self, backend: str, files: Files, site: Site) -> None:

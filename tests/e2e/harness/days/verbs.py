@@ -55,17 +55,16 @@ class Verbs:
         may_fail = drops_guards or is_rival or any(
             each.is_index and self._model.may_be_closed(machine.name, each)
             for each in family(site))
+        self._model.note_edit(machine.name, site, options)
         if not self._change(machine, site, rules.after_serve(files, site, options),
                             [*serve_words(machine, site, typed.text, options), *flags], may_fail):
             return False
         is_alone = not self._is_shared(machine, site)
-        opened = dropped if is_alone else set()
-        # A value that is new on this machine does not replace the cluster's.
-        is_superseded = site not in files and "response-headers" in self._model.shared[site]
-        has_mark = is_alone and not is_superseded
+        # A guard that `set` has added stays, unless the command says otherwise.
+        opened = dropped - self._model.typed[site] if is_alone else set()
         self._checks.is_served(machine.name, site,
                                GUARDS - options.keys() if drops_guards else opened,
-                               options.get("response-headers") if has_mark else None)
+                               options.get("response-headers") if is_alone else None)
         return True
 
     def set_option(self, machine: Machine, site: Site, typed: Spelling, key: str,
@@ -82,6 +81,7 @@ class Verbs:
             or (key in GUARDS and each in self._model.lenient) for each in sites)
         for each in sites:
             self._model.shared[each].add(key)
+            self._model.typed[each].add(key)
         follower = twin if twin and files.get(twin, {}).get(key) == value else None
         if not self._change(machine, site, files, ["set", typed.text, key, value], may_fail,
                             follower=follower):
@@ -123,6 +123,7 @@ class Verbs:
 
     def edit(self, machine: Machine, site: Site, options: Options) -> None:
         self._terminal.note(f"{machine.name}: an editor gives {site} {options}")
+        self._model.note_edit(machine.name, site, options)
         machine.edit(site, options)
         files = self._model.files[machine.name]
         self._model.write(machine.name, files | {site: files[site] | options})
