@@ -86,9 +86,10 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     const std::vector<service::Application>& before = changes->back().before;
     if (before.empty() || before.front().domains != served.domains)
         read_shared_options(node.client, *machine, service::SiteKey::all_of(served));
-    if (command.shares_options && !machine->recorded && !command.print_only)
+    if (command.shares_options && !machine->recorded && !command.print_only) {
         return fail("--all-backends needs this machine's node: " +
                     machine->recorded.error().message);
+    }
     // A person at a terminal is asked before a guard is dropped.
     service::OptionCommand options{.drops_guards =
                                        command.drop_guards || isatty(STDIN_FILENO) == 1};

@@ -114,11 +114,12 @@ std::string unset_keys(const OptionValues& values, std::span<const KeySpec> keys
 }
 
 std::string how_to_change(const LocalApplication& local, const std::string& site) {
-    if (local.source == LocalApplication::Source::Container)
+    if (local.source == LocalApplication::Source::Container) {
         return fmt::format(
             "To change an option, set the container's label scrimplb.KEY, or run: scrimplb set {} "
             "KEY VALUE\n",
             shell_quoted(site));
+    }
     if (local.source == LocalApplication::Source::MainFile)
         return fmt::format("To change an option, edit {} and run `scrimplb reload`.\n", local.path);
     return fmt::format(

@@ -38,7 +38,7 @@ class OptionOperator {
 
     void step() {
         Host& host = cluster_.hosts.at(2 + random().below(std::size_t{3}));
-        const int kind = random().below(10);
+        const std::uint64_t kind = random().below(10);
         SCOPED_TRACE("kind " + std::to_string(kind) + " on " + host.name);
         settle();
         if (!host.process) {
@@ -164,9 +164,10 @@ class OptionOperator {
         const auto is_revoked = [this](int user) {
             return model_.revoked.contains(user) && model_.revoked[user] == ChangeSource::Set;
         };
-        if (copy && std::ranges::all_of(copy.mapped().users, is_revoked))
+        if (copy && std::ranges::all_of(copy.mapped().users, is_revoked)) {
             write(host, copy.mapped(),
                   random().chance(0.5) ? ChangeSource::File : ChangeSource::Serve);
+        }
     }
 
     /// The options follow the site, whatever the files contain.

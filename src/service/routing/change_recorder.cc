@@ -41,9 +41,10 @@ void add_set_places(const Application& application, const SiteKey& site,
                     std::set<FileOption>& places) {
     const auto add = [&](const Options& options, const std::string& path) {
         for (const std::string_view key : said_keys(options)) {
-            if (is_shared_key(key))
+            if (is_shared_key(key)) {
                 places.insert(
                     {{{site.port, site.domain, path}, std::string(key)}, path != site.path});
+            }
         }
     };
     add(*application.options, site.path);
