@@ -120,16 +120,6 @@ class Followed(OneMachine):
                 ("rollback", ""), ("netcheck", "")):
             self.assertIn(shown, self.follow(guess), guess)
 
-    def test_the_command_that_lifts_the_ban_of_a_path(self) -> None:
-        self.type(self.lb, "serve", WEB, str(self.port), "--deny", VISITOR)
-        self.type(self.lb, "set", f"{WEB}/admin", "deny", OFFICE)
-        output = self.type(self.lb, "unset", WEB, "deny")
-        self.assertEqual([self.lb.get().status, self.lb.get(path="/admin").status], [200, 403])
-        (command,) = re.findall("run: (scrimplb .*)", output)
-        self.paste(f"{command} --config-file {self.lb.node.config_path}")
-        self.assertEqual(self.lb.get(path="/admin").status, 200)
-        self.assertEqual(self.lb.get(path="/admin", source=OFFICE).status, 403)
-
 
 def texts_of(table: str, helpers: str) -> list[str]:
     """The first argument of each row in one of the tables, which C++ may split into parts."""

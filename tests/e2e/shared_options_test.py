@@ -182,6 +182,18 @@ class Changes(SharedCase):
         self.scrimplb(b1, *serve, "--drop-guards")
         self.assertEqual(self.accepted(), ["old"])
 
+    def test_a_ban_of_the_site_applies_to_a_path_until_it_is_lifted(self):
+        b1 = self.join("b1", "--deny", VISITOR)
+        self.scrimplb(b1, "set", f"{WEB}/admin", "deny", OFFICE)
+
+        def statuses():
+            return [self.lb.get(WEB, "/admin", each, headers=login("old")).status
+                    for each in (VISITOR, OFFICE)]
+
+        self.assertEqual(statuses(), [403, 403])
+        self.assertIn(f"{WEB}/admin keeps its own deny", self.scrimplb(b1, "unset", WEB, "deny"))
+        self.assertEqual(statuses(), [200, 403])
+
     def test_set_changes_the_site_of_a_container(self):
         b1 = self.backend("b1", config=self.own_folder("b1"))
         self.wait_together()
