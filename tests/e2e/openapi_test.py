@@ -105,7 +105,8 @@ class TheInterface(unittest.TestCase):
                     self.holds(operation.faults(refused))
                 answer = ask(node, operation.path, real.get(operation.path, example or {}))
                 self.assertEqual(answer.status, 200, answer.body)
-                outcome = {"/v1/evaluate": "balancers", "/v1/options": '"values"',
+                outcome = {"/v1/evaluate": "balancers",
+                           "/v1/options": "{}" if node is balancer else '"values"',
                            "/v1/name": "permanent"}.get(operation.path, "done")
                 self.assertIn(outcome, answer.text.splitlines()[-1])
                 self.holds(operation.faults(answer))
