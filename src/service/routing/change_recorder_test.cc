@@ -212,6 +212,10 @@ TEST(FallsShort, unless_the_guard_is_as_strict_or_its_password_was_replaced) {
     EXPECT_FALSE(falls_short("basic-auth", users({{"ann", "new"}}), old, true));
     EXPECT_TRUE(falls_short("basic-auth", users({{"ann", "old"}, {"bob", "x"}}), old, true));
     EXPECT_FALSE(falls_short("basic-auth", old, {}, false));
+    Options lenient = old;
+    lenient.skip_auth_preflight = true;
+    EXPECT_TRUE(falls_short("skip-auth-preflight", lenient, old, false));
+    EXPECT_FALSE(falls_short("skip-auth-preflight", lenient, {}, false));
 }
 
 }  // namespace

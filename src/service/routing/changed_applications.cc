@@ -223,7 +223,7 @@ bool falls_short(std::string_view key, const Options& served, const Options& wan
                (!is_stale && !std::ranges::includes(value.basic_auth, wanted.basic_auth));
     }
     if (is_stale && (value.forward_auth || !value.client_ca.empty())) return false;
-    return allows_more(value, only_option(key, wanted));
+    return std::ranges::count(weaker_rules(served, wanted), key) > 0;
 }
 
 std::optional<ChangedApplications> apply_changes(std::span<const Application> announced,

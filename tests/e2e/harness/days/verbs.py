@@ -157,8 +157,11 @@ class Verbs:
         model.ask(machine.name, files, site)
         # Status 3 says that another balancer cannot read the folder.
         is_local = site.is_folder and not self._is_shared(machine, site)
+        # For `serve`, it can also say that an earlier change relaxes a guard that was typed.
+        typed = files.get(site, {}).keys() & GUARDS
+        is_relaxed = words[0] == "serve" and typed and model.shared[site] & (typed | RELAXING_KEYS)
         has_succeeded = self._terminal.run(machine.host, words, may_fail or model.is_hindered(site),
-                                           {WELL, DEGRADED} if is_local else {WELL})
+                                           {WELL, DEGRADED} if is_local or is_relaxed else {WELL})
         self._compare(dry_run, self._terminal.latest)
         changed = {each for each in APPLICATIONS if machine.file(each) != stored[each]}
         meant = {each.application for each in SITES
