@@ -37,6 +37,7 @@ def race(world: World, dice: random.Random, machine: Machine, site: Site, key: s
     else:
         words, moved = ["set", str(application), "port", str(NEW_PORT)], files
     model.shared[site].add(key)
+    model.typed[site].add(key)
     model.ask(machine.name, moved, application)
 
     terminal.note(f"{machine.name}: port {NEW_PORT} {'starts late' if is_slow else 'returns 500'}")
