@@ -117,7 +117,7 @@ void read_applications(const Environment& environment, Config& config, Mistakes&
 /// `config`, if the applications exceed what a node can announce.
 [[nodiscard]] Result<void> adopt_applications(const GatheredApplications& gathered, Config& config);
 
-/// Fails if a node would not read so many application files. The error begins with `subject`.
+/// Fails if a node would not read so many application files. The error names `subject`.
 [[nodiscard]] Result<void> check_directory_size(const std::string& subject, std::size_t files,
                                                 std::size_t bytes);
 

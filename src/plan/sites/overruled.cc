@@ -100,8 +100,7 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
     if (!option.machines.empty()) {
         return fmt::format(
             "{0} of {1} is not the same on {2}, so this machine's value is not applied. Use "
-            "`scrimplb "
-            "set {1} {0} VALUE` or `scrimplb unset {1} {0}` to change it for all of them",
+            "`scrimplb set {1} {0} VALUE` or `scrimplb unset {1} {0}` to change it for all of them",
             option.key, site, shortened_list(option.machines));
     }
     if (!service::is_access_key(option.key)) {

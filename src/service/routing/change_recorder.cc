@@ -331,7 +331,7 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
     const ValueDigests value = digests_of(change.alone());
     // Only `unset` removes a guard that other files still have.
     const ChangeSource source = is_set || !change.is_unset() ? change.source : ChangeSource::File;
-    // A file that returns to a revoked list may be a restored copy, so other files keep their say.
+    // A file with a revoked list may be a restored copy, so it does not supersede other files.
     const bool is_return = source == ChangeSource::File && change.history.revokes_any(value) &&
                            are_disjoint(latest, change.value());
     if (current != nullptr)

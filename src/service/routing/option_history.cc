@@ -103,7 +103,7 @@ void OptionHistory::add(std::string_view key, const ValueDigests& earlier,
     std::erase_if(revoked, [&](const auto& each) {
         return value.entries.contains(each.digest) != (key == option_key::deny);
     });
-    // An offline machine with an older file must not hold back a command either.
+    // A command also supersedes all earlier values, which an offline machine may still have.
     for (auto& [digest, replacer] : replaced)
         replacer = std::max(replacer, std::min(source, ChangeSource::Serve));
     is_complete &= limit_digests(replaced);

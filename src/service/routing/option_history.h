@@ -18,7 +18,7 @@ namespace scrimp::service {
 /// The limit for the values of one option, and for its revoked entries.
 inline constexpr std::size_t history_digests_max = 128;
 
-/// What made a change. A source cannot undo a revocation by a later one in this list.
+/// The origin of a change, weakest first. A source cannot undo a stronger source's revocation.
 enum class ChangeSource : std::uint8_t { File, Serve, Set };
 [[nodiscard]] std::string_view name_of(ChangeSource source);
 
