@@ -54,10 +54,20 @@ std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> s
         if (!std::ranges::binary_search(routed->domains, domain) ||
             !serving_path_length(*own.application, *routed))
             continue;
-        for (const std::string_view key : differing_keys(*own.application, *routed)) {
-            found.push_back({std::string(without_slash(paths_of(*routed).front())),
-                             std::string(key), dissenters(statuses, own, key), "",
-                             falls_short(key, *routed->options, *own.application->options, false)});
+        std::vector<std::string_view> keys = differing_keys(*own.application, *routed);
+        // Allow lists that have nothing in common become a ban of every address.
+        const bool is_closed = refuses_everybody(*routed->options) &&
+                               !dissenters(statuses, own, option_key::allow).empty();
+        if (is_closed) {
+            std::erase(keys, option_key::deny);
+            if (std::ranges::count(keys, option_key::allow) == 0) keys.push_back(option_key::allow);
+        }
+        for (const std::string_view key : keys) {
+            found.push_back(
+                {std::string(without_slash(paths_of(*routed).front())), std::string(key),
+                 dissenters(statuses, own, key), "",
+                 (is_closed && key == option_key::allow) ||
+                     falls_short(key, *routed->options, *own.application->options, false)});
         }
     }
     return found;

@@ -26,6 +26,10 @@ TEST(Overruled, names_the_option_and_the_machines_that_announce_another_value) {
               (std::vector<OverruledOption>{{"", "allow", {"b2"}}}));
     EXPECT_TRUE(overruled_options(statuses, "b2", domain, 443).empty());
     EXPECT_TRUE(overruled_options(statuses, "b1", domain, 8443).empty());
+
+    announce("b4", {.allow = {parse_network("192.168.0.0/16").value()}});
+    EXPECT_EQ(overruled_options(cluster.registry.statuses(), "b1", domain, 443),
+              (std::vector<OverruledOption>{{"", "allow", {"b2", "b4"}, "", true}}));
 }
 
 }  // namespace
