@@ -170,9 +170,8 @@ void RecordsSync::take_changes(Instant now, const FetchRecords& fetch, const Jso
     if (registry != nullptr) {
         registry->handle_changes(now, member, is_current ? fetch.digest : "", std::move(changes));
     } else if (balancers_.answers(member)) {
-        std::erase_if(changes, [this](const OptionChange& each) {
-            const SiteKey host = each.option().site.host();
-            return !hosts_.contains(host) && !planned_hosts_.contains(host);
+        std::erase_if(changes, [hosts = followed_hosts()](const OptionChange& each) {
+            return !hosts.contains(each.option().site.host());
         });
         for (OptionChange& each : changes) each.relays = {member};
         backend_changes_.merge(changes);
@@ -285,10 +284,18 @@ std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
     return refused;
 }
 
+/// A backend that has left a site must learn of its end, or it would pass old guards to a later
+/// site.
+std::set<SiteKey> RecordsSync::followed_hosts() const {
+    std::set<SiteKey> hosts = hosts_;
+    hosts.insert(planned_hosts_.begin(), planned_hosts_.end());
+    for (const auto& [option, found] : backend_changes_.in_force())
+        hosts.insert(option.site.host());
+    return hosts;
+}
+
 Json RecordsSync::request() const {
-    RequestedHosts requested{hosts_};
-    requested.hosts.insert(planned_hosts_.begin(), planned_hosts_.end());
-    return struct_json(requested);
+    return struct_json(RequestedHosts{followed_hosts()});
 }
 
 const OptionChanges& RecordsSync::changes(const Registry* registry) const {

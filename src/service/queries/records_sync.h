@@ -133,6 +133,7 @@ class RecordsSync {
                                               const std::string& member, const Json& body,
                                               Registry* registry);
     void send_news(Instant now);
+    [[nodiscard]] std::set<SiteKey> followed_hosts() const;
     void fetch_new_changes(const std::string& member);
     void take_changes(Instant now, const FetchRecords& fetch, const Json& body, Registry* registry);
     void write_requested_changes(Json& body, const std::string& member, const Registry* registry,
