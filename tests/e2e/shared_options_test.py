@@ -161,6 +161,23 @@ class Changes(SharedCase):
         self.scrimplb(b1, "set", WEB, "basic-auth", user("old"))
         self.assertEqual(self.accepted(), ["old"])
 
+    def test_a_repeated_serve_writes_the_password_in_force(self):
+        b1 = self.join("b1")
+        self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
+        for flags in ([], ["--all-backends"]):
+            self.scrimplb(b1, "serve", WEB, "8080", "--basic-auth", user("old"), "--force", *flags,
+                          status=DEGRADED)
+            self.assertEqual(self.accepted(), ["new"])
+            self.assertIn(user("new"),
+                          pathlib.Path(self.directory, "apps-b1", f"{WEB}.json").read_text())
+
+    def test_a_header_of_the_site_reaches_a_path_whose_headers_were_set_elsewhere(self):
+        b1, b2 = self.join("b1"), self.join("b2")
+        self.scrimplb(b1, "set", f"{WEB}/admin", "response-headers", '{"x-path": "1"}')
+        self.scrimplb(b2, "set", WEB, "response-headers", '{"x-site": "2"}')
+        headers = self.lb.get(WEB, "/admin", headers=login("old")).headers
+        self.assertEqual([headers.get("x-path"), headers.get("x-site")], ["1", "2"])
+
     def test_a_removed_guard_is_remembered_only_against_its_value(self):
         b1, b2 = self.join("b1"), self.backend("b2", config=self.own_folder("b2"))
         self.wait_together()

@@ -24,6 +24,7 @@
 #include "app/config/health_checks.h"
 #include "base/result.h"
 #include "service/application/application.h"
+#include "service/files/application_reader.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -104,17 +105,15 @@ class ApplicationFiles {
 /// Parses `list`, which is at `key` of `file`. Returns the valid applications and adds the mistakes
 /// of the others to `mistakes`.
 [[nodiscard]] ApplicationList read_application_list(Json& list, const std::string& file,
-                                                    const std::string& key, Mistakes& mistakes);
+                                                    const std::string& key,
+                                                    scrimp::Mistakes& mistakes);
 
-/// Of an application whose file names none.
-inline constexpr std::uint16_t default_listen_port = 443;
+using service::application_key;
+using service::default_listen_port;
+using service::name_for_domain;
 
-/// The name of an application whose file gives none: its first domain, shortened if that is no
-/// valid name. Backends of all versions must arrive at the same one.
-[[nodiscard]] std::string name_for_domain(std::string_view domain);
-
-/// The instance, in lower case: nginx treats names that differ only in case as one.
-[[nodiscard]] std::string application_key(const service::Application& application);
+/// Gives the reader access to this machine's files and its library for domain names.
+[[nodiscard]] service::FileAccess file_access();
 
 /// Whether the contents of a file are applications, not the configuration of a node.
 [[nodiscard]] bool holds_applications(const Json& contents);

@@ -55,7 +55,7 @@ std::vector<KeySpec> backend_keys() {
     return specs_of(backend_table);
 }
 
-void read_backend_config(Json& object, Config& config, Mistakes& mistakes) {
+void read_backend_config(Json& object, Config& config, scrimp::Mistakes& mistakes) {
     read_object(backend_table, object, config.path, "backend-config.", mistakes, config);
 }
 

@@ -448,7 +448,7 @@ std::vector<KeySpec> balancer_keys() {
     return keys;
 }
 
-void read_balancer_config(Json& object, Config& config, Mistakes& mistakes) {
+void read_balancer_config(Json& object, Config& config, scrimp::Mistakes& mistakes) {
     const std::string prefix = "load-balancer-config.";
     Fields fields(object, config.path, prefix, mistakes);
     LoadBalancerConfig& balancer = config.load_balancer_config;

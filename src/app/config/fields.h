@@ -7,14 +7,14 @@
 #include <vector>
 
 #include "text/fields.h"
+#include "text/key_rows.h"
 
 namespace scrimp::app {
 
 using Fields = scrimp::Fields;
 using KeysBySection = scrimp::KeysBySection;
 
-/// Names the JSON schema for editors; ignored.
-inline constexpr std::string_view schema_key = "$schema";
+using scrimp::schema_key;
 
 /// Continues the sentence "unknown key": "; did you mean 'KEY'?", "; it belongs in SECTION", or ""
 /// if nothing is similar. `known`: the keys of the section where it stands.

@@ -4,11 +4,11 @@
 #include <string>
 
 #include "app/config/config.h"
-#include "app/config/path_options.h"
 #include "app/config/rows.h"
 #include "providers/providers.h"
 #include "seed/setting_rows.h"
 #include "service/application/options_json.h"
+#include "service/files/path_options.h"
 
 namespace scrimp::app {
 namespace {
@@ -26,7 +26,7 @@ void add_section(const std::vector<KeySpec>& keys, const std::string& prefix,
         sections[prefix].emplace_back(key.name);
         // The value of an option is no section: its words, such as `from`, would mislead.
         const bool is_option = std::ranges::count(service::option_keys(), key.name) > 0 ||
-                               key.name == path_options_key;
+                               key.name == service::path_options_key;
         if (key.type.members == nullptr || is_option) continue;
         const std::string name = prefix + std::string(key.name);
         add_section(key.type.members(), name + (key.type.is_list ? "[0]." : "."), sections);

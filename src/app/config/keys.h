@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "service/files/health_checks.h"
 #include "text/key_spec.h"
 
 namespace scrimp::app {
@@ -15,7 +16,7 @@ namespace scrimp::app {
 [[nodiscard]] std::vector<KeySpec> backend_keys();
 /// An application's object: its own keys, then its options.
 [[nodiscard]] std::vector<KeySpec> application_keys();
-[[nodiscard]] std::vector<KeySpec> health_check_keys();
+using service::health_check_keys;
 
 /// The keys of one seed provider, resolver or DNS provider, in `provider-config` or
 /// `resolver-config`.

@@ -24,7 +24,7 @@ namespace scrimp::app {
 // balancer.cc
 
 /// Reads load-balancer-config into config.load_balancer_config and config.warnings.
-void read_balancer_config(Json& object, Config& config, Mistakes& mistakes);
+void read_balancer_config(Json& object, Config& config, scrimp::Mistakes& mistakes);
 
 /// Checks keys that depend on each other, and adds warnings. `fields`: the top level of the file.
 void check_balancer(Fields& fields, Config& config);
@@ -107,7 +107,7 @@ void read_own_permit(Fields& fields, Config& config);
 
 /// Reads backend-config into `config`. config.applications and config.checks then hold only the
 /// list of the main file.
-void read_backend_config(Json& object, Config& config, Mistakes& mistakes);
+void read_backend_config(Json& object, Config& config, scrimp::Mistakes& mistakes);
 
 /// Reads application-config-dir, if it is configured, and merges its files into
 /// config.applications. This is for a node that starts: any mistake is an error.

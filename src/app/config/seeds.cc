@@ -97,7 +97,7 @@ void read_provider(Fields& fields, Config& config) {
     config.providers.push_back(std::move(choice));
 }
 
-void read_provider_list(Json& list, Config& config, Mistakes& mistakes) {
+void read_provider_list(Json& list, Config& config, scrimp::Mistakes& mistakes) {
     for (std::size_t i = 0; i < list.size(); ++i) {
         const std::string place = "providers[" + std::to_string(i) + "]";
         if (!list[i].is_object()) {
@@ -118,7 +118,7 @@ void read_provider_list(Json& list, Config& config, Mistakes& mistakes) {
 }
 
 /// Opens each provider to check its settings, but sends no request.
-void read_providers(Fields& fields, Config& config, Mistakes& mistakes) {
+void read_providers(Fields& fields, Config& config, scrimp::Mistakes& mistakes) {
     Json* list = fields.list("providers");
     if (list == nullptr) return read_provider(fields, config);
     if (fields.is_given("provider") || fields.is_given("provider-config")) {

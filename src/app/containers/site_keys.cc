@@ -7,7 +7,6 @@
 
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
-#include "app/config/path_options.h"
 #include "app/containers/entry_places.h"
 #include "base/ascii.h"
 #include "base/replace.h"
@@ -15,6 +14,7 @@
 #include "service/application/option_rows.h"
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
+#include "service/files/path_options.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {
@@ -45,7 +45,7 @@ Result<void> confine(Json& keys, const std::string& directory) {
                             key));
         }
     }
-    if (keys.contains(path_options_key)) {
+    if (keys.contains(service::path_options_key)) {
         return fail(
             "scrimplb.path-options: not allowed as a label; define a separate site for the path "
             "with scrimplb.NAME.domains and "

@@ -100,7 +100,8 @@ Result<MachineState> read_machine(const LocalNode& node, const service::Site& si
                        {.node_name = config.node_name,
                         .directory = directory,
                         .applications = *std::move(applications),
-                        .network = read_network_facts(config, target)}};
+                        .network = read_network_facts(config, target),
+                        .access = file_access()}};
     for (const plan::LocalApplication& each : state.facts.applications) {
         const bool has_file = each.source == Source::OwnFile || each.source == Source::SharedFile;
         if (!has_file || !each.is_candidate_for(site) || state.files.contains(each.path)) continue;

@@ -9,6 +9,7 @@
 #include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/serve.h"
+#include "plan/sites/served_values.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -39,13 +40,6 @@ Result<std::vector<plan::DomainFacts>> ask_about_domains(const plan::ServeReques
     return domains;
 }
 
-bool define_same_applications(const plan::ApplicationFile& a, const plan::ApplicationFile& b) {
-    const Result<ApplicationList> first = read_planned_file(a);
-    const Result<ApplicationList> second = read_planned_file(b);
-    return first && second && first->applications == second->applications &&
-           first->checks == second->checks;
-}
-
 /// Reports the options that the balancers do not apply as typed, and the guards that were dropped.
 void report_differences(const plan::ServedOptions& served, const std::vector<std::string>& dropped,
                         const CommandOptions& command) {
@@ -72,10 +66,17 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     Result<plan::ServePlan> plan = plan::plan_serve(
         request, {.machine = machine->facts,
                   .domains = *std::move(domains),
-                  .rewrites = command.force || command.print_only || command.drop_guards,
-                  .default_name = name_for_domain,
-                  .are_equivalent = define_same_applications});
+                  .rewrites = command.force || command.print_only || command.drop_guards});
     if (!plan) return tl::unexpected(plan.error());
+    if (!plan->new_sites.empty()) read_shared_options(node.client, *machine, plan->new_sites);
+    if (command.shares_options && !machine->recorded && !command.print_only) {
+        return fail("--all-backends needs this machine's node: " +
+                    machine->recorded.error().message);
+    }
+    // A person at a terminal is asked before a guard is dropped.
+    const bool may_drop_guards = command.drop_guards || isatty(STDIN_FILENO) == 1;
+    const std::vector<service::OverruledOption> kept =
+        plan::keep_revocations(plan->edits.back(), machine->facts, may_drop_guards);
     const auto changes = prepare_changes(*plan, *machine);
     if (!changes) return tl::unexpected(changes.error());
     const service::Application& served = changes->back().after.front();
@@ -83,26 +84,15 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     command.report("application", plan->name);
     for (const std::string& note : plan::replaced_on_paths(served, domain))
         command.report("note", note);
-    const std::vector<service::Application>& before = changes->back().before;
-    if (before.empty() || before.front().domains != served.domains)
-        read_shared_options(node.client, *machine, service::SiteKey::all_of(served));
-    if (command.shares_options && !machine->recorded && !command.print_only) {
-        return fail("--all-backends needs this machine's node: " +
-                    machine->recorded.error().message);
-    }
-    // A person at a terminal is asked before a guard is dropped.
-    service::OptionCommand options{.drops_guards =
-                                       command.drop_guards || isatty(STDIN_FILENO) == 1};
-    if (command.shares_options) {
-        options.set = plan::all_shared_values(served, machine->facts.changes);
-    } else {
-        options.served = plan::served_values(served, machine->facts.changes);
-    }
+    service::OptionCommand options =
+        plan::serve_command(served, machine->facts.changes, kept, command.shares_options);
+    options.drops_guards = may_drop_guards;
     const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command,
                                                  {domain, served.listen_port, false, options});
     const auto dropped = dropped_guards(*changes, machine->facts.changes, reviewed.changes);
     bool is_weaker = false;
-    const auto check_options = [&](const std::vector<admin::SiteReport>& reports) {
+    const auto check_options = [&](std::vector<admin::SiteReport> reports) {
+        reports.insert(reports.begin(), {.overruled = kept});
         return plan::check_served_options(served, domain, command.drop_guards, reports)
             .map([&](const plan::ServedOptions& found) {
                 is_weaker = found.is_weaker;

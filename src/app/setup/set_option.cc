@@ -43,37 +43,6 @@ std::vector<std::string> awaited_names(const service::Application& selected,
     return names;
 }
 
-Result<service::OptionCommand> command_for(const plan::SetPlan& plan,
-                                           const std::vector<SiteChange>& changes,
-                                           const MachineState& machine) {
-    service::OptionCommand command;
-    for (const auto& [instance, path, key] : plan.assignments) {
-        const auto change = std::ranges::find(
-            changes, instance->path, [](const SiteChange& each) { return each.file.path(); });
-        const service::Application& before = instance->application;
-        if (!plan.labelled.contains(instance)) {
-            std::ranges::move(plan::shared_values(before, change->after.at(instance->index), path,
-                                                  key, machine.facts.changes),
-                              std::back_inserter(command.set));
-            continue;
-        }
-        if (!machine.recorded) {
-            return fail("a container's site can only be changed through this machine's node: " +
-                        machine.recorded.error().message);
-        }
-        const Result<ApplicationList> read = read_planned_file({{plan.labelled.at(instance)}});
-        if (!read) return tl::unexpected(read.error());
-        const service::Application& after = read->applications.front();
-        for (const service::FileValue& each :
-             plan::shared_values(before, after, path, key, machine.facts.changes)) {
-            command.imposed.push_back(service::change_from_file(after, each.place));
-            command.replaced.emplace_back(service::file_value(before, each.place))
-                .place.option.site.domain.clear();
-        }
-    }
-    return command;
-}
-
 /// Lists the options for which a balancer applies its own value, or that of another backend's file.
 std::string overruled_lines(const service::Site& site, const MachineState& machine,
                             const LocalNode& node) {
@@ -115,15 +84,19 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     const bool sets_page = std::ranges::any_of(service::file_keys(), [&](std::string_view key) {
         return request.options.contains(std::string(key));
     });
-    const auto options = command_for(*plan, *changes, *machine);
+    if (!plan->labelled.empty() && !machine->recorded) {
+        return fail("a container's site can only be changed through this machine's node: " +
+                    machine->recorded.error().message);
+    }
+    const auto options = plan::set_command(*plan, machine->facts);
     if (!options) return tl::unexpected(options.error());
     const ReviewedPlan reviewed =
         review_changes(*plan, *changes, *machine, node, command,
                        {domain, after.listen_port, sets_page && command.dry_run, *options});
     const auto check_options = [&](const std::vector<admin::SiteReport>& reports) -> Result<void> {
-        Result<void> applied = plan::check_set_options(selection, after, request.options, reports);
-        if (command.dry_run) return applied;
-        if (!applied) return fail(applied.error().message + ". This machine keeps the change");
+        Result<void> applied = plan::check_set_options(selection, after, request.options, reports,
+                                                       printable(machine->facts.node_name));
+        if (command.dry_run || !applied) return applied;
         const std::vector<std::string> dropped =
             dropped_guards(*changes, machine->facts.changes, reviewed.changes);
         if (!dropped.empty()) command.report("dropped", shortened_list(dropped));

@@ -1,5 +1,5 @@
 // `scrimplb set` and `scrimplb unset`: change some options of a site in the cluster, and keep the
-// rest. A path within a site gets an entry in `path-options` (app/config/path_options.h).
+// rest. A path within a site gets an entry in `path-options`.
 #pragma once
 
 #include "app/setup/command_options.h"

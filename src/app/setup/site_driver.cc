@@ -34,6 +34,10 @@ plan::ApplyPlan apply_plan_for(const SiteCommand& site, bool switches_target,
     if (command.print_only) plan.mode = plan::ApplyMode::Print;
     const service::OptionChanges& known = site.machine.facts.changes;
     plan.records_changes = site.machine.recorded.has_value();
+    plan.needs_each_backend =
+        site.reviewed.command.set.empty() && site.reviewed.command.imposed.empty();
+    plan.needs_each_backend |=
+        !plan.records_changes || !plan::older_balancer_warnings(site.reviewed.evaluations).empty();
     service::OptionChanges planned = known;
     planned.merge(site.reviewed.changes);
     for (const SiteChange& change : site.changes) {

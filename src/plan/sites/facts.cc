@@ -13,4 +13,12 @@ bool LocalApplication::is_candidate_for(const service::Site& site) const {
            std::ranges::any_of(site.domains, [this](const auto& each) { return has_domain(each); });
 }
 
+Result<service::ReadApplications> MachineFacts::read(const ApplicationFile& file) const {
+    Json json = file.to_json();
+    Mistakes mistakes;
+    service::ReadApplications found = service::read_applications(json, "", mistakes, access);
+    if (mistakes.count() > 0) return fail(mistakes.lines().front());
+    return found;
+}
+
 }  // namespace scrimp::plan

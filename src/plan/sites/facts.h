@@ -13,6 +13,7 @@
 #include "base/result.h"
 #include "plan/sites/application_file.h"
 #include "service/application/application.h"
+#include "service/files/application_reader.h"
 #include "service/input/site.h"
 #include "service/routing/option_changes.h"
 
@@ -64,6 +65,10 @@ struct MachineFacts {
     std::map<std::string, LocalFile> files{};
     NetworkFacts network{};
     service::OptionChanges changes{};  ///< The cluster's changes, as far as the node knows them.
+    service::FileAccess access{};
+
+    /// Returns what the node would read from the file. The error begins with a key.
+    [[nodiscard]] Result<service::ReadApplications> read(const ApplicationFile& file) const;
 };
 
 }  // namespace scrimp::plan

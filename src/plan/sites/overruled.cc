@@ -51,7 +51,8 @@ const Overruled& source_of_rule(const Overruled& inner, const std::vector<Overru
 Result<void> check_not_overruled(const Selection& selection,
                                  const service::Application& application,
                                  const OptionValues& options,
-                                 const std::vector<admin::SiteReport>& reports) {
+                                 const std::vector<admin::SiteReport>& reports,
+                                 const std::string& machine) {
     const std::vector<Overruled> all = find_overruled(reports, selection.domain);
     for (const Overruled& each : all) {
         const service::OverruledOption& option = each.option;
@@ -59,9 +60,10 @@ Result<void> check_not_overruled(const Selection& selection,
                                   ? option.path == selection.path
                                   : service::is_at(application, application.listen_port,
                                                    application.domains.front(), option.path);
-        // `set` leaves a container's label as it is.
-        const bool is_label = !option.changed.empty() && selection.instances.front()->source ==
-                                                             LocalApplication::Source::Container;
+        // `set` leaves a container's label as it is, so this machine's change supersedes it.
+        const bool is_label =
+            option.changed.starts_with("on " + machine + " at ") &&
+            selection.instances.front()->source == LocalApplication::Source::Container;
         if (is_there && options.contains(option.key) && !is_label)
             return fail((selection.is_inner ? source_of_rule(each, all) : each).sentence);
     }
@@ -115,9 +117,10 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
 
 Result<void> check_set_options(const Selection& selection, const service::Application& application,
                                const OptionValues& options,
-                               const std::vector<admin::SiteReport>& reports) {
+                               const std::vector<admin::SiteReport>& reports,
+                               const std::string& machine) {
     return check_not_closed(selection, application, reports).and_then([&] {
-        return check_not_overruled(selection, application, options, reports);
+        return check_not_overruled(selection, application, options, reports, machine);
     });
 }
 

@@ -15,11 +15,13 @@ namespace scrimp::plan {
 [[nodiscard]] std::string overruled_text(const service::OverruledOption& option,
                                          const std::string& domain, const std::string& balancer);
 
-/// Fails if `set` or `unset` has no effect on visitors. `application` includes the change.
+/// Fails if `set` or `unset` has no effect on visitors. `application` includes the change, and
+/// `machine` is the name of this machine.
 [[nodiscard]] Result<void> check_set_options(const Selection& selection,
                                              const service::Application& application,
                                              const OptionValues& options,
-                                             const std::vector<admin::SiteReport>& reports);
+                                             const std::vector<admin::SiteReport>& reports,
+                                             const std::string& machine);
 
 struct ServedOptions {
     std::vector<std::string> notes{};  ///< A sentence for each option that is overruled.

@@ -13,11 +13,6 @@
 namespace scrimp::plan {
 namespace {
 
-bool is_header_key(std::string_view key) {
-    return key == service::option_key::request_headers ||
-           key == service::option_key::response_headers;
-}
-
 /// Returns the headers in their canonical form, which is an object.
 Result<Json> canonical_value(const std::string& key, const Json& value) {
     Json object{{key, value}};
@@ -81,6 +76,11 @@ void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
 }
 
 }  // namespace
+
+bool is_header_key(std::string_view key) {
+    return key == service::option_key::request_headers ||
+           key == service::option_key::response_headers;
+}
 
 const Json& effective_value(const ApplicationEntry& entry, std::string_view path,
                             std::string_view key) {

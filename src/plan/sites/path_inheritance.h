@@ -14,6 +14,8 @@
 
 namespace scrimp::plan {
 
+[[nodiscard]] bool is_header_key(std::string_view key);
+
 /// The value that applies at the path: its own, or else that of the nearest path around it, or else
 /// the site's. An empty path means the site.
 [[nodiscard]] const Json& effective_value(const ApplicationEntry& entry, std::string_view path,

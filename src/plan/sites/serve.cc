@@ -106,7 +106,9 @@ class ServePlanner {
         if (file.contents->entries.size() > 1 || !request_.more_targets.empty()) return false;
         ApplicationFile merged = *file.contents;
         merged.entries.front().update(entry.values);
-        return facts_.are_equivalent(*file.contents, merged);
+        const auto before = machine_.read(*file.contents);
+        const auto after = machine_.read(merged);
+        return before && after && *before == *after;
     }
 
     [[nodiscard]] Result<void> check_listener(const DomainFacts& domain) const {
@@ -235,7 +237,7 @@ class ServePlanner {
                                            ? std::string(service::name_of(request_.protocol))
                                            : std::to_string(attempt + 1);
             std::string name =
-                facts_.default_name(attempt == 0 ? base : fmt::format("{}-{}", base, suffix));
+                service::name_for_domain(attempt == 0 ? base : fmt::format("{}-{}", base, suffix));
             const auto uses_it = [&](const LocalApplication& each) {
                 return each.path == path_for(name) ||
                        equal_but_for_case(each.application.name.text(), name);
@@ -251,7 +253,7 @@ class ServePlanner {
     void add_file(ApplicationEntry entry) {
         const std::string own_name = unused_name();
         plan_.name = name_.empty() ? own_name : name_;
-        const bool is_default = plan_.name == facts_.default_name(first_domain());
+        const bool is_default = plan_.name == service::name_for_domain(first_domain());
         ApplicationFile file{{std::move(entry)}};
         for (const Target& each : request_.more_targets)
             file.entries.push_back(adapted_entry(each));
@@ -295,6 +297,7 @@ class ServePlanner {
         for (const service::SiteKey& site : service::SiteKey::all_of(typed)) {
             const bool exists = std::ranges::count(existing, site) > 0;
             plan_.named.push_back({site, exists ? all_keys : named_keys(request_.options)});
+            if (!exists) plan_.new_sites.push_back(site);
         }
     }
 

@@ -2,9 +2,7 @@
 // other applications on its domains.
 #pragma once
 
-#include <functional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -37,14 +35,11 @@ struct ServeFacts {
     std::vector<DomainFacts> domains;
     /// Set by --force, --print and --drop-guards: a file is rewritten even if it has every option.
     bool rewrites = false;
-    /// The name that a file without `name` gives to an application with this first domain.
-    std::function<std::string(std::string_view domain)> default_name;
-    /// Whether both files define the same applications.
-    std::function<bool(const ApplicationFile&, const ApplicationFile&)> are_equivalent;
 };
 
 struct ServePlan : SitePlan {
     std::string name{};  ///< Of the application, whose file is the last edit.
+    std::vector<service::SiteKey> new_sites{};  ///< Those that this machine does not serve yet.
 };
 
 [[nodiscard]] Result<ServePlan> plan_serve(const ServeRequest& request, const ServeFacts& facts);

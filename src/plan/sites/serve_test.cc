@@ -19,17 +19,12 @@ struct ServeCase {
 
 Result<ServePlan> planned(const ServeCase& row) {
     const MachineFacts machine = tests::machine_with(row.files);
-    const auto equivalent = [](const ApplicationFile& a, const ApplicationFile& b) {
-        return a == b;
-    };
     return make_serve_request(
                tests::site_of(row.site),
                row.target.empty() ? std::nullopt : std::optional(tests::target_of(row.target)),
                tests::values_of(row.flags))
         .and_then([&](const ServeRequest& request) {
-            return plan_serve(
-                request, {machine, row.domains, false,
-                          [](std::string_view name) { return std::string(name); }, equivalent});
+            return plan_serve(request, {machine, row.domains});
         });
 }
 

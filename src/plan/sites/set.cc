@@ -164,6 +164,7 @@ class SetPlanner {
             // them.
             const auto own = std::ranges::find(entry.paths, each.path, &PathEntry::path);
             const bool is_affected = service::is_path_within(selection_.path, each.path) ||
+                                     is_header_key(latest.key) ||
                                      (own != entry.paths.end() && own->values.contains(latest.key));
             if ((moves || (typed.contains(latest.key) && is_affected)) && !needs_file &&
                 each.in_force->conflicting.empty())
@@ -388,6 +389,29 @@ Result<SetPlan> plan_set(const SetRequest& request, const MachineFacts& facts) {
     return select_site(request.site, facts.applications).and_then([&](Selection selection) {
         return SetPlanner(request, facts, std::move(selection)).plan();
     });
+}
+
+Result<service::OptionCommand> set_command(const SetPlan& plan, const MachineFacts& facts) {
+    service::OptionCommand command;
+    for (const auto& [instance, path, key] : plan.assignments) {
+        const bool is_labelled = plan.labelled.contains(instance);
+        const FileEdit& edit = *std::ranges::find(plan.edits, instance->path, &FileEdit::path);
+        const auto read = facts.read({{is_labelled ? plan.labelled.at(instance)
+                                                   : edit.contents.entries.at(instance->index)}});
+        if (!read) return tl::unexpected(read.error());
+        const service::Application& before = instance->application;
+        const service::Application& after = read->applications.front();
+        for (service::FileValue& each : shared_values(before, after, path, key, facts.changes)) {
+            if (!is_labelled) {
+                command.set.push_back(std::move(each));
+                continue;
+            }
+            command.imposed.push_back(service::change_from_file(after, each.place));
+            command.replaced.emplace_back(service::file_value(before, each.place))
+                .place.option.site.domain.clear();
+        }
+    }
+    return command;
 }
 
 }  // namespace scrimp::plan

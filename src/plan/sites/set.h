@@ -10,6 +10,7 @@
 #include "plan/sites/selection.h"
 #include "plan/sites/site_plan.h"
 #include "service/input/site.h"
+#include "service/routing/change_recorder.h"
 
 namespace scrimp::plan {
 
@@ -39,5 +40,9 @@ struct SetPlan : SitePlan {
 /// If the site was typed without a scheme or port, a new guard also applies to its twins
 /// (selection.h). The plan points into `facts`.
 [[nodiscard]] Result<SetPlan> plan_set(const SetRequest& request, const MachineFacts& facts);
+
+/// Returns what the node records for the cluster when it carries out the plan.
+[[nodiscard]] Result<service::OptionCommand> set_command(const SetPlan& plan,
+                                                         const MachineFacts& facts);
 
 }  // namespace scrimp::plan

@@ -86,6 +86,15 @@ service::SharedOptions options_in_force(const service::Application& application,
     return service::SharedOptions(std::move(options));
 }
 
+void write_value(const PlacedChange& change, const Json& value, ApplicationEntry& entry) {
+    const std::string& key = change.in_force->change.key;
+    if (change.path.empty()) return set_value(entry.values, key, value);
+    auto own = std::ranges::find(entry.paths, change.path, &PathEntry::path);
+    if (own == entry.paths.end()) own = entry.paths.insert(own, {change.path});
+    set_value(own->values, key, value);
+    if (own->values.empty()) entry.paths.erase(own);
+}
+
 bool write_in_force(const service::Application& application, const PlacedChange& change,
                     ApplicationEntry& entry) {
     const service::OptionChange& latest = change.in_force->change;
@@ -96,14 +105,7 @@ bool write_in_force(const service::Application& application, const PlacedChange&
     Json value = value_at(service::options_object(in_force), latest.key);
     if (!value.is_null() && std::ranges::count(service::file_keys(), latest.key) > 0)
         value = "a file on " + latest.machine;
-    if (change.path.empty()) {
-        set_value(entry.values, latest.key, value);
-        return true;
-    }
-    auto own = std::ranges::find(entry.paths, change.path, &PathEntry::path);
-    if (own == entry.paths.end()) own = entry.paths.insert(own, {change.path});
-    set_value(own->values, latest.key, value);
-    if (own->values.empty()) entry.paths.erase(own);
+    write_value(change, value, entry);
     return true;
 }
 
@@ -148,35 +150,6 @@ std::vector<service::FileValue> shared_values(const service::Application& before
             values.back().digests.entries.clear();  // The node finds them in the file.
         }
     }
-    return values;
-}
-
-std::vector<service::FileValue> all_shared_values(const service::Application& served,
-                                                  const service::OptionChanges& changes) {
-    std::vector<service::FileValue> values =
-        shared_values(served, served, "", std::string(file_key::path_options), changes);
-    for (const std::string_view key : service::shared_keys()) {
-        std::ranges::move(shared_values(served, served, "", std::string(key), changes),
-                          std::back_inserter(values));
-    }
-    std::erase_if(values, [&changes](const service::FileValue& each) {
-        const service::OptionInForce* const current = changes.find(each.place.option);
-        return current != nullptr && current->conflicting.empty() &&
-               current->change.source == service::ChangeSource::Set &&
-               current->change.is_inner == each.place.is_inner &&
-               service::digests_of(current->change.alone()).value == each.digests.value;
-    });
-    return values;
-}
-
-std::vector<service::FileValue> served_values(const service::Application& served,
-                                              const service::OptionChanges& changes) {
-    std::vector<service::FileValue> values = all_shared_values(served, changes);
-    const std::string domain = service::SiteKey::first_of(served).domain;
-    std::erase_if(values, [&, unset = service::digests_of({})](const service::FileValue& each) {
-        return each.place.option.site.domain != domain ||
-               (each.digests == unset && changes.find(each.place.option) == nullptr);
-    });
     return values;
 }
 

@@ -43,6 +43,9 @@ struct PlacedChange {
 [[nodiscard]] service::SharedOptions options_in_force(const service::Application& application,
                                                       const service::OptionChanges& changes);
 
+/// Gives the change's option this value in the entry. Null removes it.
+void write_value(const PlacedChange& change, const Json& value, ApplicationEntry& entry);
+
 /// Gives the application's entry the value in force, and returns false if it already has that
 /// value. If the option names a file, the value is only a label.
 bool write_in_force(const service::Application& application, const PlacedChange& change,
@@ -58,16 +61,6 @@ bool write_in_force(const service::Application& application, const PlacedChange&
                                                             const service::Application& after,
                                                             const std::string& path,
                                                             const std::string& key,
-                                                            const service::OptionChanges& changes);
-
-/// Returns the values to record so that the site has exactly the options of `served`. Values that
-/// `set` has already put in force are left out.
-[[nodiscard]] std::vector<service::FileValue> all_shared_values(
-    const service::Application& served, const service::OptionChanges& changes);
-
-/// Returns those of all_shared_values() for the first domain that are set, or whose option has a
-/// change.
-[[nodiscard]] std::vector<service::FileValue> served_values(const service::Application& served,
                                                             const service::OptionChanges& changes);
 
 /// Returns the conflicts, and the values in this machine's files that are superseded. A balancer

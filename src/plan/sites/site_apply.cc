@@ -132,6 +132,11 @@ void SiteApply::handle_failure(const StepResult& outcome) {
     if (outcome.is_delay && may_stay_pending()) return leave_pending();
     const bool was_waiting = running_ == AwaitServed || running_ == Probe ||
                              running_ == DiagnoseTimeout || running_ == RecheckServed;
+    if (plan_.mode == ApplyMode::Apply && running_ == CheckOptions) {
+        // The previous target has already been drained.
+        if (!plan_.needs_each_backend && !plan_.switches_target) return handle_unserved();
+        status_ = fail(error().message + ". This machine keeps the change");
+    }
     if (was_waiting && plan_.mode == ApplyMode::Apply) return handle_unserved();
     steps_.clear();
     if (phase_ != Phase::Checking) restore();

@@ -41,6 +41,8 @@ struct ApplyPlan {
     bool allows_pending = false;
     Duration timeout{};
     bool records_changes = false;  ///< The command may change options for the whole cluster.
+    /// The change may apply only once each backend has it, so it stays if it is overruled.
+    bool needs_each_backend = true;
 };
 
 enum class ApplyStep : std::uint8_t {

@@ -101,8 +101,10 @@ TEST(SiteApply, fails_at_each_step_and_keeps_or_restores_all_files) {
             command.plan.skips_target_check = change == "forced switch";
             const Result<int> status = command.run();
             ASSERT_FALSE(status);
-            EXPECT_EQ(status.error().message, "broken");
             const auto [step, files] = table[position];
+            EXPECT_EQ(status.error().message, step == Step::CheckOptions
+                                                  ? "broken. This machine keeps the change"
+                                                  : "broken");
             const bool is_kept =
                 files == Files::KeptIfWanted && change != "option" && change != "switch";
             EXPECT_EQ(command.steps[position], step);
@@ -148,6 +150,16 @@ TEST(SiteApply, does_not_keep_a_change_that_closes_another_site) {
     command.plan.files[0].adds_guards = true;
     EXPECT_FALSE(command.run());
     EXPECT_EQ(command.changed_files, 0U);
+}
+
+TEST(SiteApply, restores_an_overruled_change_unless_it_adds_a_guard) {
+    for (const bool adds_guards : {false, true}) {
+        Rehearsal command{.results = {{Step::CheckOptions, failure()}}};
+        command.plan.needs_each_backend = false;
+        command.plan.files[0].adds_guards = adds_guards;
+        EXPECT_FALSE(command.run());
+        EXPECT_EQ(command.changed_files, adds_guards ? 2U : 0U);
+    }
 }
 
 TEST(SiteApply, probes_until_the_site_works_or_the_timeout_passes) {

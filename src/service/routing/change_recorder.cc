@@ -55,8 +55,9 @@ void add_set_places(const Application& application, const SiteKey& site,
 
 /// Without an earlier change, the balancer merges the backends' files. That already applies a new
 /// guard at once, and a relaxed one when all files agree.
-bool needs_first_change(const OptionChange& change, const ValueDigests& before) {
-    if (!is_access_key(change.key)) return true;
+bool needs_first_change(const OptionChange& change, const ValueDigests& before,
+                        const OptionChanges& changes) {
+    if (!is_access_key(change.key)) return changes.has_spare_room();
     const ValueDigests after = digests_of(change.alone());
     if (!locked_out(change.key, before, after).empty()) return true;
     return has_guard(change.value()) && before != digests_of({}) &&
@@ -127,13 +128,14 @@ OptionChange change_from_file(const Application& application, const FileOption& 
     return change;
 }
 
-void add_replaced_values(OptionChange& change, std::span<const FileValue> values) {
+void add_replaced_values(OptionChange& change, std::span<const FileValue> values,
+                         ChangeSource source) {
     if (change.source != ChangeSource::Set) return;
     SiteOption option = change.option();
     option.site.domain.clear();
     for (const FileValue& each : values) {
         if (each.place.option == option)
-            change.history.add(change.key, each.digests, digests_of(change.alone()), change.source);
+            change.history.add(change.key, each.digests, digests_of(change.alone()), source);
     }
 }
 
@@ -304,8 +306,7 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
     const OptionInForce* const current = load.changes.find(change.option());
     const bool is_set = change.source == ChangeSource::Set;
     if (!is_set && current == nullptr &&
-        (before == nullptr || !load.changes.has_spare_room() ||
-         !needs_first_change(change, *before)))
+        (before == nullptr || !needs_first_change(change, *before, load.changes)))
         return;
     change.history =
         current == nullptr ? OptionHistory{.is_complete = true} : current->change.history;
@@ -330,14 +331,15 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
     }
     const ValueDigests value = digests_of(change.alone());
     // Only `unset` removes a guard that other files still have.
-    const ChangeSource source = is_set || !change.is_unset() ? change.source : ChangeSource::File;
+    ChangeSource source = is_set || !change.is_unset() ? change.source : ChangeSource::File;
+    if (is_set && command_.is_serve) source = ChangeSource::Serve;
     // A file with a revoked list may be a restored copy, so it does not supersede other files.
     const bool is_return = source == ChangeSource::File && change.history.revokes_any(value) &&
                            are_disjoint(latest, change.value());
     if (current != nullptr)
         change.history.add(change.key, is_return ? value : digests_of(latest), value, source);
     if (before != nullptr && !is_return) change.history.add(change.key, *before, value, source);
-    add_replaced_values(change, command_.replaced);
+    add_replaced_values(change, command_.replaced, source);
     if (is_set && change.is_unset()) change.history.is_complete = true;
     if (current != nullptr) {
         change.is_all_new = latest == Options() || are_disjoint(latest, change.value());

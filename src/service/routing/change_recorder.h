@@ -36,7 +36,8 @@ struct FileValue {
 [[nodiscard]] OptionChange change_from_file(const Application& application,
                                             const FileOption& place);
 /// Adds those of the values that belong to the change's option to its history.
-void add_replaced_values(OptionChange& change, std::span<const FileValue> values);
+void add_replaced_values(OptionChange& change, std::span<const FileValue> values,
+                         ChangeSource source = ChangeSource::Set);
 
 /// What a command is about to do. A site may have many domains, and a request is limited to 64 kB.
 struct OptionCommand {
@@ -47,6 +48,8 @@ struct OptionCommand {
     /// The values that `set` replaces on any machine. Their places have no domain.
     std::vector<FileValue> replaced{};
     bool drops_guards = false;  ///< `serve` may remove a guard that `set` has added.
+    /// `set` has the values of `serve --all-backends`, so a later `serve` can undo them.
+    bool is_serve = false;
 };
 
 class ChangeRecorder {

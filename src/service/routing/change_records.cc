@@ -120,6 +120,7 @@ void visit_fields(StructFields& json, OptionCommand& command) {
     visit_changes(json, command.imposed);
     json.unless_empty("replaced", command.replaced);
     json.unless_empty("drop_guards", command.drops_guards);
+    json.unless_empty("serve", command.is_serve);
 }
 
 }  // namespace scrimp::service

@@ -89,7 +89,8 @@ class OptionChanges {
     [[nodiscard]] const OptionInForce* find(const SiteOption& option) const;
 
     [[nodiscard]] bool is_full() const { return bytes_ > option_changes_bytes_max; }
-    /// Edits of further options may use only half of the space, so that `set` keeps working.
+    /// Edits of further ordinary options may use only half of the space, which leaves room for
+    /// guards and for `set`.
     [[nodiscard]] bool has_spare_room() const { return bytes_ < option_changes_bytes_max / 2; }
     [[nodiscard]] std::uint64_t revision() const { return revision_; }
     /// Identifies the set of changes. It is empty if there are none.

@@ -1,4 +1,4 @@
-#include "app/config/health_checks.h"
+#include "service/files/health_checks.h"
 
 #include <algorithm>
 #include <array>
@@ -6,20 +6,15 @@
 #include <utility>
 #include <vector>
 
-#include "app/config/fields.h"
-#include "app/config/keys.h"
-#include "app/config/rows.h"
 #include "base/endpoint.h"
 #include "base/strings.h"
 #include "service/application/local.h"
 #include "service/health/visitor_request.h"
 #include "text/json_writer.h"
+#include "text/key_rows.h"
 
-namespace scrimp::app {
+namespace scrimp::service {
 namespace {
-
-using service::Check;
-using service::CheckKind;
 
 struct Type {
     CheckKind kind;
@@ -34,7 +29,7 @@ constexpr std::array types = {Type{CheckKind::Tcp},        Type{CheckKind::Http}
 
 /// What the rows of a health check read into.
 struct CheckReading : Check {
-    const service::Application& application;
+    const Application& application;
     const Json& object;
 };
 
@@ -101,9 +96,9 @@ void read_type(const Setting& key, CheckReading& check) {
     read_kind(fields, check);
     for (const Owned& owned : owned_keys) {
         if (owned.kind == check.kind || !fields.is_given(owned.key)) continue;
-        fields.refuse(owned.key, "is for type " + std::string(service::name_of(owned.kind)) +
+        fields.refuse(owned.key, "is for type " + std::string(name_of(owned.kind)) +
                                      ", but this check has type " +
-                                     std::string(service::name_of(check.kind)));
+                                     std::string(name_of(check.kind)));
     }
     if (check.kind != CheckKind::Exec) return;
     for (const std::string_view unused : {"port", "address"}) {
@@ -128,7 +123,7 @@ void read_statuses(const Setting& key, CheckReading& check) {
     const Json list = canonical::list_of_words(value, spell_status).value_or(Json::array());
     check.statuses.clear();
     for (const Json& entry : list) {
-        const auto range = service::parse_status_range(
+        const auto range = parse_status_range(
             entry.is_string() ? entry.get_ref<const std::string&>() : json_text(entry));
         if (range) check.statuses.push_back(*range);
     }
@@ -224,11 +219,11 @@ void read_grpc_service(const Setting& key, CheckReading& check) {
 void read_target(const Setting& key, CheckReading& check) {
     if (check.kind == CheckKind::Exec) return;
     Fields& fields = key.fields;
-    const service::Application& application = check.application;
-    if (application.protocol == service::Protocol::Udp && !fields.is_given("port")) {
+    const Application& application = check.application;
+    if (application.protocol == Protocol::Udp && !fields.is_given("port")) {
         // Earlier versions took it, so a node with such a file must start.
         fields.warn("type", "'" + application.name.text() + "' uses udp, but " +
-                                std::string(service::name_of(check.kind)) +
+                                std::string(name_of(check.kind)) +
                                 " checks connect over TCP; set 'port' to a TCP port, or use exec");
     }
     check.port = fields.port("port").value_or(application.application_port);
@@ -315,20 +310,19 @@ std::vector<KeySpec> health_check_keys() {
     return specs_of(check_table);
 }
 
-std::optional<Check> usual_check(const service::Application& application) {
-    if (application.protocol == service::Protocol::Udp) return std::nullopt;
-    if (!service::uses_port(*application.options)) return std::nullopt;
+std::optional<Check> usual_check(const Application& application) {
+    if (application.protocol == Protocol::Udp) return std::nullopt;
+    if (!uses_port(*application.options)) return std::nullopt;
     return Check{.port = application.application_port, .interval = usual_interval};
 }
 
-const Check* check_of(const Checks& checks, const service::Application& application) {
-    const auto found = checks.find(service::instance_name(application));
+const Check* check_of(const Checks& checks, const Application& application) {
+    const auto found = checks.find(instance_name(application));
     return found == checks.end() ? nullptr : &found->second;
 }
 
 std::optional<Check> read_health_check(Json& value, const std::string& file, const std::string& key,
-                                       const service::Application& application,
-                                       Mistakes& mistakes) {
+                                       const Application& application, Mistakes& mistakes) {
     if (value.is_string()) {
         const bool is_path = value.get_ref<const std::string&>().starts_with('/');
         value = Json::object({{is_path ? "path" : "type", value}});
@@ -340,15 +334,15 @@ std::optional<Check> read_health_check(Json& value, const std::string& file, con
     const std::size_t before = mistakes.count();
     CheckReading check{{}, application, value};
     read_object(check_table, value, file, key + ".", mistakes, check);
-    const bool has_port = check.port != service::discard_port || check.kind == CheckKind::Exec;
-    if (!has_port && !service::local_path(*application.options).empty())
+    const bool has_port = check.port != discard_port || check.kind == CheckKind::Exec;
+    if (!has_port && !local_path(*application.options).empty())
         mistakes.add(file, key, "a folder or a socket has no port to check; use the type exec");
     if (mistakes.count() != before) return std::nullopt;
     // A server chooses its certificate by the host too.
     const bool names_host =
         check.kind == CheckKind::Http || (check.kind == CheckKind::Grpc && check.tls);
     const Check& read = check;
-    return names_host ? service::with_proxy_headers(read, application) : read;
+    return names_host ? with_proxy_headers(read, application) : read;
 }
 
-}  // namespace scrimp::app
+}  // namespace scrimp::service

@@ -1,4 +1,4 @@
-#include "app/config/path_options.h"
+#include "service/files/path_options.h"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,6 @@
 #include <string>
 #include <utility>
 
-#include "app/config/sections.h"
 #include "base/quoting.h"
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
@@ -16,12 +15,12 @@
 #include "service/routing/places.h"
 #include "text/json_fields.h"
 
-namespace scrimp::app {
+namespace scrimp::service {
 namespace {
 
 /// Spells the entry's path, and returns it without a final slash.
-Result<std::string> read_entry_path(Json& entry, const service::Application& application) {
-    const auto& codec = service::codec::paths;
+Result<std::string> read_entry_path(Json& entry, const Application& application) {
+    const auto& codec = codec::paths;
     if (!value_at(entry, "path").is_string()) {
         return fail(
             R"(each entry needs a path, as in {"path": "/admin", "allow": ["10.0.0.0/8"]})");
@@ -29,21 +28,21 @@ Result<std::string> read_entry_path(Json& entry, const service::Application& app
     const auto paths = codec.spell(entry["path"]).and_then(codec.read);
     if (!paths) return tl::unexpected(paths.error());
     if (paths->size() != 1) return fail("each path needs an entry of its own");
-    std::string path(service::without_slash(paths->front()));
+    std::string path(without_slash(paths->front()));
     bool is_within = false;
-    for (const std::string& own : service::paths_of(application)) {
-        if (service::without_slash(own) == path) {
+    for (const std::string& own : paths_of(application)) {
+        if (without_slash(own) == path) {
             return fail(in_quotes(own) +
                         " is the application's own path; set its options beside 'domains'");
         }
-        is_within |= service::is_path_within(path, service::without_slash(own));
+        is_within |= is_path_within(path, without_slash(own));
     }
     if (!is_within) return fail(in_quotes(path) + " is not within the application's paths");
     entry["path"] = path;
     return path;
 }
 
-Result<service::Options> read_entry_options(Json& entry) {
+Result<Options> read_entry_options(Json& entry, const FileAccess& access) {
     static const std::vector<KeySpec> known = path_option_keys();
     for (const auto& [key, value] : entry.items()) {
         if (std::ranges::count(known, key, &KeySpec::name) == 0) {
@@ -52,24 +51,23 @@ Result<service::Options> read_entry_options(Json& entry) {
                 " is not a per-path option; check the spelling, or set it for the whole site");
         }
     }
-    if (const Result<void> spelled = service::spell_options(entry); !spelled)
+    if (const Result<void> spelled = spell_options(entry); !spelled)
         return tl::unexpected(spelled.error());
     Json loaded = entry;
-    return load_pages(loaded).and_then([&] { return service::parse_options(loaded); });
+    return access.load_named_files(loaded).and_then([&] { return parse_options(loaded); });
 }
 
 /// In a folder, /about.html is the page at /about, so its entry must not drop the guard of that
 /// path.
 bool inherits_from_same_page(const std::string& path, const std::string& other,
-                             const service::Options& of_other, const service::Options& inherited) {
-    return !inherited.folder.empty() && other.size() < path.size() &&
-           service::is_same_page(path, other) &&
-           service::weaker_rules(service::apply({of_other}, inherited), inherited).empty();
+                             const Options& of_other, const Options& inherited) {
+    return !inherited.folder.empty() && other.size() < path.size() && is_same_page(path, other) &&
+           weaker_rules(apply({of_other}, inherited), inherited).empty();
 }
 
-Result<void> read_path_entries(Json& entries, service::Application& application) {
-    const service::Options& own = *application.options;
-    if (!service::has_requests(application) || !own.client_ca.empty()) {
+Result<void> read_path_entries(Json& entries, Application& application, const FileAccess& access) {
+    const Options& own = *application.options;
+    if (!has_requests(application) || !own.client_ca.empty()) {
         return fail(
             "per-path options cannot be used with tcp, udp, tls-passthrough or client-ca; set the "
             "option for "
@@ -83,36 +81,36 @@ Result<void> read_path_entries(Json& entries, service::Application& application)
             "whole site");
     }
     if (!entries.is_array()) entries = Json::array({entries});
-    if (entries.size() > service::paths_max)
-        return fail("at most " + std::to_string(service::paths_max) + " paths are allowed");
-    std::map<std::string, service::Options> by_path;
+    if (entries.size() > paths_max)
+        return fail("at most " + std::to_string(paths_max) + " paths are allowed");
+    std::map<std::string, Options> by_path;
     for (Json& entry : entries) {
         const Result<std::string> path = read_entry_path(entry, application);
         if (!path) return tl::unexpected(path.error());
-        const Result<service::Options> options = read_entry_options(entry);
+        const Result<Options> options = read_entry_options(entry, access);
         if (!options) return fail(*path + ": " + options.error().message);
         if (!by_path.emplace(*path, *options).second)
             return fail(in_quotes(*path) + " has two entries; merge them");
     }
-    std::vector<service::Options> all;
-    std::vector<service::Options> own_entries;
+    std::vector<Options> all;
+    std::vector<Options> own_entries;
     for (const std::string& path : std::views::keys(by_path)) {
-        service::Options options = own;
+        Options options = own;
         for (const auto& [around, said] : by_path) {
-            if (service::is_path_within(path, around) ||
+            if (is_path_within(path, around) ||
                 inherits_from_same_page(path, around, said, options)) {
-                const service::Options outer = options;
-                options = service::apply({said}, outer);
-                service::add_bans(options, outer);
+                const Options outer = options;
+                options = apply({said}, outer);
+                add_bans(options, outer);
             }
         }
         options.paths = {path};
-        service::inherit_folder_prefix(options, own);
+        inherit_folder_prefix(options, own);
         all.push_back(std::move(options));
         own_entries.emplace_back(by_path.at(path)).paths = {path};
     }
-    application.path_options = service::Shared(std::move(all));
-    application.path_entries = service::Shared(std::move(own_entries));
+    application.path_options = Shared(std::move(all));
+    application.path_entries = Shared(std::move(own_entries));
     return {};
 }
 
@@ -120,17 +118,17 @@ Result<void> read_path_entries(Json& entries, service::Application& application)
 
 std::vector<KeySpec> path_option_keys() {
     std::vector<KeySpec> keys = {{.name = "path", .is_required = true, .shown = Shown::All}};
-    service::for_each_option([&keys](const auto& row) {
-        if (row.applies.scope == service::OptionScope::Path) keys.push_back(row.spec());
+    for_each_option([&keys](const auto& row) {
+        if (row.applies.scope == OptionScope::Path) keys.push_back(row.spec());
     });
     return keys;
 }
 
-Result<void> read_path_options(Json& object, service::Application& application) {
+Result<void> read_path_options(Json& object, Application& application, const FileAccess& access) {
     const auto entries = object.find(path_options_key);
     if (entries == object.end() || entries->empty()) return {};
-    const Result<void> read = read_path_entries(*entries, application);
+    const Result<void> read = read_path_entries(*entries, application, access);
     return read ? read : fail(std::string(path_options_key) + ": " + read.error().message);
 }
 
-}  // namespace scrimp::app
+}  // namespace scrimp::service

@@ -1,4 +1,4 @@
-#include "plan/sites/shared_options.h"
+#include "plan/sites/served_values.h"
 
 #include <gtest/gtest.h>
 
@@ -13,12 +13,12 @@ service::Application shop_allowing(std::vector<Network> networks) {
             .options = service::SharedOptions(service::Options{.allow = std::move(networks)})};
 }
 
-TEST(AllSharedValues, include_a_guard_unless_it_is_already_in_force) {
+TEST(ServeCommand, for_all_backends_includes_a_guard_unless_it_is_already_in_force) {
     const service::Application guarded = shop_allowing({*parse_network("10.0.0.0/8")});
     service::OptionChanges changes;
     const auto records_allow = [&changes](const service::Application& served) {
         return std::ranges::any_of(
-            all_shared_values(served, changes),
+            serve_command(served, changes, {}, true).set,
             [](const service::FileValue& each) { return each.place.option.key == "allow"; });
     };
     EXPECT_TRUE(records_allow(guarded));

@@ -10,10 +10,11 @@
 
 #include "base/result.h"
 #include "service/application/application.h"
+#include "service/files/file_access.h"
 #include "text/json.h"
 #include "text/key_spec.h"
 
-namespace scrimp::app {
+namespace scrimp::service {
 
 inline constexpr std::string_view path_options_key = "path-options";
 
@@ -22,6 +23,7 @@ inline constexpr std::string_view path_options_key = "path-options";
 
 /// Spells the entries of `object`, which `application` was read from, and sets its path_options.
 /// The error begins with the key.
-[[nodiscard]] Result<void> read_path_options(Json& object, service::Application& application);
+[[nodiscard]] Result<void> read_path_options(Json& object, Application& application,
+                                             const FileAccess& access);
 
-}  // namespace scrimp::app
+}  // namespace scrimp::service

@@ -1,21 +1,21 @@
-#include "app/config/path_options.h"
+#include "service/files/path_options.h"
 
 #include <gtest/gtest.h>
 
 #include "service/application/local.h"
 #include "service/application/metadata.h"
 
-namespace scrimp::app {
+namespace scrimp::service {
 namespace {
 
-Result<service::Application> shop_with_paths(const char* entries, const service::Options& own) {
-    service::Application shop{.name = service::Name::parse("shop").value(),
-                              .listen_port = 443,
-                              .application_port = 8080,
-                              .domains = {service::Domain::parse("shop.example").value()},
-                              .options = service::SharedOptions(own)};
+Result<Application> shop_with_paths(const char* entries, const Options& own) {
+    Application shop{.name = Name::parse("shop").value(),
+                     .listen_port = 443,
+                     .application_port = 8080,
+                     .domains = {Domain::parse("shop.example").value()},
+                     .options = SharedOptions(own)};
     Json object{{"path-options", Json::parse(entries)}};
-    return read_path_options(object, shop).map([&shop] { return shop; });
+    return read_path_options(object, shop, {}).map([&shop] { return shop; });
 }
 
 TEST(PathOptions, a_path_keeps_the_guards_of_its_site_and_of_the_paths_around_it) {
@@ -25,9 +25,9 @@ TEST(PathOptions, a_path_keeps_the_guards_of_its_site_and_of_the_paths_around_it
                         R"( {"path": "/administration"}])",
                         {.deny = denied});
     const std::vector office{parse_network("10.0.0.0/8").value()};
-    const std::vector<service::Options>& paths = *shop.value().path_options;
+    const std::vector<Options>& paths = *shop.value().path_options;
     ASSERT_EQ(paths.size(), 3U);
-    for (const service::Options& each : paths) {
+    for (const Options& each : paths) {
         EXPECT_EQ(each.deny, denied);
         EXPECT_EQ(each.allow == office, each.paths.front() != "/administration");
     }
@@ -35,17 +35,16 @@ TEST(PathOptions, a_path_keeps_the_guards_of_its_site_and_of_the_paths_around_it
 
 TEST(PathOptions, a_path_in_a_folder_strips_the_prefix_of_the_folder) {
     const char* const entries = R"([{"path": "/docs/v2/admin"}, {"path": "/other"}])";
-    service::Options own{.paths = {"/", "/docs", "/docs/v2/"}, .strip_prefix = true};
+    Options own{.paths = {"/", "/docs", "/docs/v2/"}, .strip_prefix = true};
     EXPECT_FALSE(shop_with_paths(entries, own)) << "older balancers would strip the wrong prefix";
     own.folder = "/srv/www";
-    auto all = service::with_paths_apart({shop_with_paths(entries, own).value()});
+    auto all = with_paths_apart({shop_with_paths(entries, own).value()});
     EXPECT_EQ(all.at(0).options->folder_prefix, "");
     EXPECT_EQ(all.at(1).options->folder_prefix, "/docs/v2");
     EXPECT_EQ(all.at(2).options->strip_prefix, std::nullopt);
-    EXPECT_EQ(service::parse_application(Json::parse(service::render_list({all[1]})).at(0)),
-              all[1]);
-    service::Conditions conditions;
-    service::conceal_local(all, conditions);
+    EXPECT_EQ(parse_application(Json::parse(render_list({all[1]})).at(0)), all[1]);
+    Conditions conditions;
+    conceal_local(all, conditions);
     EXPECT_EQ(all[1].options->folder_prefix, "");
 }
 
@@ -62,4 +61,4 @@ TEST(PathOptions, refuses_an_entry_that_would_not_be_in_force) {
 }
 
 }  // namespace
-}  // namespace scrimp::app
+}  // namespace scrimp::service

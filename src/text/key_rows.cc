@@ -1,8 +1,8 @@
-#include "app/config/rows.h"
+#include "text/key_rows.h"
 
 #include <algorithm>
 
-namespace scrimp::app {
+namespace scrimp {
 
 void Setting::into(bool& member) const {
     member = fields.flag(spec.name).value_or(member);
@@ -50,4 +50,4 @@ std::optional<std::size_t> Setting::choice(std::span<const std::string_view> wor
     return std::nullopt;
 }
 
-}  // namespace scrimp::app
+}  // namespace scrimp

@@ -1,0 +1,94 @@
+#include "plan/sites/served_values.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "plan/sites/shared_options.h"
+#include "service/application/access_control.h"
+#include "service/application/options_json.h"
+#include "service/application/single_option.h"
+#include "text/json_fields.h"
+
+namespace scrimp::plan {
+
+std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const MachineFacts& facts,
+                                                       bool may_drop_guards) {
+    const auto read = facts.read(edit.contents);
+    if (!read || edit.action == FileEdit::Action::Keep) return {};
+    const service::Application& typed = read->applications.front();
+    const auto previous = std::ranges::find(facts.applications, edit.path, &LocalApplication::path);
+    const bool has_file = previous != facts.applications.end();
+    std::vector<PlacedChange> placed;
+    for (const service::Domain& domain : typed.domains)
+        std::ranges::move(changes_of(typed, domain.text(), facts.changes),
+                          std::back_inserter(placed));
+    ApplicationFile file = edit.contents;
+    std::vector<service::OverruledOption> kept;
+    for (const PlacedChange& each : placed) {
+        const service::OptionChange& latest = each.in_force->change;
+        const auto value_in = [&](const service::Application& application) {
+            return change_from_file(application, {latest.option(), !each.path.empty()}).alone();
+        };
+        const service::Options wanted = value_in(typed);
+        if (!service::is_access_key(latest.key) ||
+            (may_drop_guards && wanted == service::Options()))
+            continue;
+        const service::ValueDigests digests = service::digests_of(latest.alone());
+        const service::Options permitted =
+            latest.history
+                .accepted(latest.key, latest.alone(), wanted, &digests,
+                          service::ChangeSource::Serve)
+                .value_or(has_file ? latest.applied_to(value_in(previous->application))
+                                   : latest.alone());
+        if (permitted == wanted) continue;
+        const bool is_stale = latest.history.replacer_of(wanted).has_value();
+        kept.push_back({latest.option().site.path,
+                        latest.key,
+                        {},
+                        latest.origin(),
+                        service::falls_short(latest.key, permitted, wanted, is_stale)});
+        Json value = value_at(service::options_object(permitted), latest.key);
+        if (std::ranges::count(service::file_keys(), latest.key) > 0) {
+            // The change has the contents of a file, whose path only this machine's entry knows.
+            if (!has_file || value_in(previous->application) != permitted) continue;
+            value = value_of(facts.files.at(edit.path).contents.value_or(file).entries[0].values,
+                             latest.key);
+        }
+        for (ApplicationEntry& entry : file.entries) write_value(each, value, entry);
+    }
+    if (facts.read(file)) edit.contents = std::move(file);
+    return kept;
+}
+
+service::OptionCommand serve_command(const service::Application& served,
+                                     const service::OptionChanges& changes,
+                                     std::span<const service::OverruledOption> kept,
+                                     bool is_for_all_backends) {
+    std::vector<service::FileValue> values =
+        shared_values(served, served, "", std::string(file_key::path_options), changes);
+    for (const std::string_view key : service::shared_keys()) {
+        std::ranges::move(shared_values(served, served, "", std::string(key), changes),
+                          std::back_inserter(values));
+    }
+    const std::string first_domain = service::SiteKey::first_of(served).domain;
+    std::erase_if(values, [&](const service::FileValue& each) {
+        const service::OptionInForce* const current = changes.find(each.place.option);
+        if (current != nullptr && current->conflicting.empty() &&
+            current->change.source == service::ChangeSource::Set &&
+            current->change.is_inner == each.place.is_inner &&
+            service::digests_of(current->change.alone()).value == each.digests.value)
+            return true;
+        if (!is_for_all_backends) {
+            return each.place.option.site.domain != first_domain ||
+                   (current == nullptr && each.digests == service::digests_of({}));
+        }
+        return std::ranges::any_of(kept, [&each](const service::OverruledOption& option) {
+            return option.path == each.place.option.site.path &&
+                   option.key == each.place.option.key;
+        });
+    });
+    if (is_for_all_backends) return {.set = std::move(values), .is_serve = true};
+    return {.served = std::move(values)};
+}
+
+}  // namespace scrimp::plan
