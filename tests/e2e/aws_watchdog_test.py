@@ -144,6 +144,16 @@ class Watchdog(unittest.TestCase):
         self.assertFalse((self.folder / "accepted").exists())
         self.assertEqual(self.minutes_of("--desired-capacity"), [])
 
+    def test_only_a_group_that_is_newer_than_the_live_one_replaces_the_options(self) -> None:
+        for live, flag in (("group.202601", "--all-backends"), ("group.202602", ""),
+                           ("group.202603", ""), ("", "--all-backends")):
+            done = try_run("bash", "-ec", f"""group_prefix=group. live_group_parameter=p
+                . ./site.sh
+                own_group() {{ echo group.202602; }}
+                aws() {{ echo {live}; }}
+                deployment_flag""", cwd=self.folder)
+            self.assertEqual((done.returncode, done.stdout.strip()), (0, flag), live)
+
     def test_the_options_of_a_failed_deployment_are_undone(self) -> None:
         (self.folder / "accepted").touch()
         for code, live, minutes in (("option-superseded", "group.own", [24]),

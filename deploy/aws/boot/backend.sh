@@ -60,9 +60,11 @@ END
 # The dry run checks the application before it is announced, so a version that does not start
 # neither receives requests nor changes the site's options.
 serve_application() {
+    local flag
     sleep 2 # Most applications need a moment, and the next attempt would take longer.
-    scrimplb serve "${serve_arguments[@]}" --all-backends --dry-run
-    serve_site
+    flag=$(deployment_flag)
+    serve_site ${flag:+"$flag"} --dry-run
+    serve_site ${flag:+"$flag"}
 }
 
 application_state() {

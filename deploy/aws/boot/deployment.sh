@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # Rolls back a deployment that its apply has not accepted. After a successful deployment, keeps the
-# site's options equal to the variables.
+# site's options equal to the variables, except for guards that `set` has changed.
 # shellcheck source=deploy/aws/boot/common.sh
 . ./common.sh
 # shellcheck source=deploy/aws/boot/report.sh
@@ -37,7 +37,7 @@ await_acceptance() {
         sleep 10
     done
     # The previous group may have launched an instance during this deployment.
-    if has_other_options; then serve_site; fi
+    if has_other_options; then serve_site --all-backends; fi
     touch accepted
 }
 
@@ -51,6 +51,10 @@ while sleep 10; do
         matched_at=$(uptime_seconds)
     elif (($(uptime_seconds) - matched_at > deployment_seconds + 120)) && [ "$(group_status)" = live ]; then
         echo "Restoring the site's options from the variables."
-        serve_site || echo 'That failed and will be repeated.' >&2
+        if serve_site --all-backends; then
+            matched_at=$(uptime_seconds)
+        else
+            echo 'That failed and will be repeated.' >&2
+        fi
     fi
 done

@@ -1,28 +1,46 @@
 # shellcheck shell=bash disable=SC2154
 # Functions for a backend's part in the site and in its deployment.
 
-# Succeeds once the balancer serves this backend with exactly the options from the variables. Exit
-# status 3 means that it does, but that the site has another problem, such as its certificate.
+# serve_site [FLAG...]: succeeds once the balancer serves this backend. Exit status 3 means that it
+# does, but that the site has another problem, such as its certificate or a superseded guard.
 serve_site() {
-    scrimplb serve "${serve_arguments[@]}" --all-backends || [ $? = 3 ]
+    scrimplb serve "${serve_arguments[@]}" "$@" || [ $? = 3 ]
 }
 
-# Prints "candidate" if another group is the last one that was deployed successfully, and otherwise
-# "live". The first group counts as live, because there is nothing to roll back to.
-group_status() {
-    local own live
-    own=$(own_group) || return
-    [ -n "$own" ] || { echo "The instance metadata does not name this instance's group." >&2 && return 1; }
-    if ! live=$(aws ssm get-parameter --name "$live_group_parameter" --query Parameter.Value \
+# Prints the last group that was deployed successfully, or nothing before the first deployment.
+live_group() {
+    local output
+    if ! output=$(aws ssm get-parameter --name "$live_group_parameter" --query Parameter.Value \
         --output text 2>&1); then
-        ignore_error ParameterNotFound "$live" || return
+        ignore_error ParameterNotFound "$output"
+        return
     fi
     # The output may also contain warnings of the AWS CLI.
-    if [[ $live != *"$group_prefix"* ]] || grep -qFx -- "$own" <<<"$live"; then
-        echo live
-    else
-        echo candidate
-    fi
+    grep -F -- "$group_prefix" <<<"$output" || true
+}
+
+named_own_group() {
+    local own
+    own=$(own_group) || return
+    [ -n "$own" ] || { echo "The instance metadata does not name this instance's group." >&2 && return 1; }
+    echo "$own"
+}
+
+# Prints "candidate" if another group is live, and otherwise "live". The first group counts as live,
+# because there is nothing to roll back to.
+group_status() {
+    local own live
+    own=$(named_own_group) && live=$(live_group) || return
+    if [ "${live:-$own}" = "$own" ]; then echo live; else echo candidate; fi
+}
+
+# Prints --all-backends if this group is newer than the live one. A backend of an older or the same
+# group only repeats options that may have been replaced since. A group's name ends with the time of
+# its creation.
+deployment_flag() {
+    local own live
+    own=$(named_own_group) && live=$(live_group) || return
+    if [[ ${own##*.} > ${live##*.} ]]; then echo --all-backends; fi
 }
 
 # roll_back REASON: terminates all instances of this group.
