@@ -129,7 +129,7 @@ class ChangeSimulation {
         const bool is_entirely_new = value.empty();
         const bool adds = random.chance(0.75);
         if (adds) value.insert(++last_number_);
-        // An edit that extends a list waits for the other files, which option_model_test.cc covers.
+        // An edit that extends a list waits for the other files, which option_days_test.py covers.
         const bool is_edit = adds && is_entirely_new && !before.empty() && random.chance(0.5);
         commands_.push_back({setting, value, host.known, is_entirely_new});
         host.known.insert(commands_.size() - 1);
