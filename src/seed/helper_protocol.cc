@@ -60,7 +60,7 @@ Result<Json> parse_message(std::string_view text, std::size_t bytes_max) {
     return message;
 }
 
-Result<Json> read_object(const Json& message, std::string_view key) {
+Result<Json> read_helper_object(const Json& message, std::string_view key) {
     const Json* const value = find_member(message, key);
     if (value == nullptr) return Json::object();
     if (value->is_object()) return *value;
@@ -69,7 +69,7 @@ Result<Json> read_object(const Json& message, std::string_view key) {
 }
 
 Result<Json> read_state(const Json& message) {
-    auto state = read_object(message, "state");
+    auto state = read_helper_object(message, "state");
     if (state && json_text(*state).size() > helper_state_bytes_max) {
         return fail("'state' is larger than " + std::to_string(helper_state_bytes_max) + " bytes");
     }
@@ -158,7 +158,7 @@ Result<HelperRequest> read_request(const Json& message) {
     const Json* const name = find_member(message, "name");
     if (name == nullptr || !name->is_string()) return fail("'name' must be a string");
     request.name = name->get<std::string>();
-    auto config = read_object(message, "config");
+    auto config = read_helper_object(message, "config");
     if (!config) return tl::unexpected(config.error());
     request.config = *std::move(config);
     auto state = read_state(message);

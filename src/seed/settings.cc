@@ -37,7 +37,7 @@ void read_choice(Fields& fields, const KeySpec& key) {
     fields.refuse(key.name, in_quotes(*given) + " is not one of " + known);
 }
 
-Mistakes read_rows(Json& config, SettingRows rows) {
+Mistakes read_setting_rows(Json& config, SettingRows rows) {
     Mistakes mistakes;
     Fields fields(config, "", "", mistakes);
     for (const Setting& row : rows) {
@@ -86,12 +86,12 @@ void read_by_type(Fields& fields, const KeySpec& key) {
 }
 
 void spell_settings(Json& config, SettingRows rows) {
-    read_rows(config, rows);
+    read_setting_rows(config, rows);
 }
 
 Result<Settings> Settings::read(Json config, SettingRows rows) {
     if (!config.is_object()) return fail("must be an object");
-    const Mistakes mistakes = read_rows(config, rows);
+    const Mistakes mistakes = read_setting_rows(config, rows);
     if (mistakes.count() > 0) return fail(mistakes.lines().front());
     return Settings(std::move(config), rows);
 }

@@ -195,8 +195,9 @@ class OptionDays(Planning):
         for key, option in self.options.items():
             is_certain = len({each[key] for each in matching}) == 1
             option.served = matching[0][key] if is_certain or option.is_guard else None
-        self.assertEqual(self.locked_out & (seen[1] or set()) if seen[1] != {None, *USERS}
-                         else set(), set(), "a user that `set` has locked out gets in")
+        if self.options["basic-auth"].latest == NOTHING:  # Removing a guard ends its revocations.
+            self.locked_out = set()
+        self.assertFalse(self.locked_out & (seen[1] or set()), "`set` has locked out these users")
         # Listing a site fetches its changes, so the next edit does not race with this one.
         for name in self.serving:
             self.scrimplb(self.machines[name], "set", self.domain)
@@ -275,7 +276,8 @@ class OptionDays(Planning):
         for name in self.random.sample(self.serving, len(self.serving)):
             self.install(name, self.file_of(name))
         for option in self.options.values():
-            option.applied, option.remembered = {}, set()
+            option.applied, option.remembered, option.withdrawn = {}, set(), set()
+            option.holders = set()
             option.served = None
         self.join(self.serving[0])
 

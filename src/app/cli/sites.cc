@@ -162,7 +162,7 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
                     "If you omit a guard that the site has now, remove it without asking");
     verb.add_flag("--all-backends", arguments->command.shares_options,
                   "Apply these options to every backend of the site, and unset all other options. "
-                  "Guards that `set` has changed stay");
+                  "A guard that `set` replaced does not return");
     add_application_flags(verb, arguments->flags);
     return {&verb, [arguments] {
                 for (const std::string& each : arguments->values) arguments->target += "," + each;

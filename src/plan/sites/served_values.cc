@@ -71,24 +71,26 @@ service::OptionCommand serve_command(const service::Application& served,
                           std::back_inserter(values));
     }
     const std::string first_domain = service::SiteKey::first_of(served).domain;
-    std::erase_if(values, [&](const service::FileValue& each) {
-        const service::OptionInForce* const current = changes.find(each.place.option);
+    service::OptionCommand command{.is_serve = is_for_all_backends};
+    for (service::FileValue& each : values) {
+        const service::SiteOption& option = each.place.option;
+        const service::OptionInForce* const current = changes.find(option);
         if (current != nullptr && current->conflicting.empty() &&
             current->change.source == service::ChangeSource::Set &&
             current->change.is_inner == each.place.is_inner &&
             service::digests_of(current->change.alone()).value == each.digests.value)
-            return true;
-        if (!is_for_all_backends) {
-            return each.place.option.site.domain != first_domain ||
-                   (current == nullptr && each.digests == service::digests_of({}));
+            continue;
+        const auto is_it = [&option](const service::OverruledOption& guard) {
+            return guard.path == option.site.path && guard.key == option.key;
+        };
+        if (is_for_all_backends && std::ranges::none_of(kept, is_it)) {
+            command.set.push_back(std::move(each));
+        } else if (option.site.domain == first_domain &&
+                   (current != nullptr || each.digests != service::digests_of({}))) {
+            command.served.push_back(std::move(each));
         }
-        return std::ranges::any_of(kept, [&each](const service::OverruledOption& option) {
-            return option.path == each.place.option.site.path &&
-                   option.key == each.place.option.key;
-        });
-    });
-    if (is_for_all_backends) return {.set = std::move(values), .is_serve = true};
-    return {.served = std::move(values)};
+    }
+    return command;
 }
 
 }  // namespace scrimp::plan

@@ -340,7 +340,7 @@ Result<void> read_application(const Json& entry, Announcement& announcement) {
     return {};
 }
 
-void read_applications(const Json& list, Announcement& announcement) {
+void read_announced_list(const Json& list, Announcement& announcement) {
     for (std::size_t i = 0; i < list.size(); ++i) {
         if (announcement.applications.size() + announcement.rejections.size() >= applications_max) {
             announcement.rejections.push_back({"others", "only the first " +
@@ -506,7 +506,7 @@ Result<Announcement> parse_list(std::string_view list_text) {
     if (!json->is_array()) return fail("is not a list");
     Announcement announcement;
     announcement.role = Role::Backend;
-    read_applications(*json, announcement);
+    read_announced_list(*json, announcement);
     tidy(announcement);
     return announcement;
 }
@@ -537,7 +537,7 @@ Result<Announcement> parse_announcement(std::string_view text) {
         if (list == nullptr) continue;
         if (!list->is_array()) return fail("has " + std::string(key) + " that are not a list");
         shown += list->size();
-        read_applications(*list, announcement);
+        read_announced_list(*list, announcement);
     }
     Result<std::optional<ListSummary>> rest = read_rest(*json, shown);
     if (rest) {
@@ -564,7 +564,7 @@ std::vector<Application> applications_seen_by_the_original(ByteView metadata) {
     const Json* const list = json && json->is_object() ? find_member(*json, seen_key) : nullptr;
     if (list == nullptr || !list->is_array()) return {};
     Announcement announcement;
-    read_applications(*list, announcement);
+    read_announced_list(*list, announcement);
     return std::move(announcement.applications);
 }
 

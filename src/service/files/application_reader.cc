@@ -83,8 +83,8 @@ struct Entry {
 };
 
 /// `file` and `key` are for messages only; `key` is empty if the whole file is the object.
-std::optional<Entry> read_application(Json& value, const std::string& file, const std::string& key,
-                                      Mistakes& mistakes, const FileAccess& access) {
+std::optional<Entry> read_file_entry(Json& value, const std::string& file, const std::string& key,
+                                     Mistakes& mistakes, const FileAccess& access) {
     const std::string prefix = key.empty() ? "" : key + ".";
     if (!value.is_object()) {
         mistakes.add(file, key,
@@ -208,7 +208,7 @@ ReadApplications read_application_list(Json& list, const std::string& file, cons
     std::map<std::string, Entry> instances;
     for (std::size_t i = 0; i < list.size(); ++i) {
         const std::string place = key + "[" + std::to_string(i) + "]";
-        auto entry = read_application(list[i], file, place, mistakes, access);
+        auto entry = read_file_entry(list[i], file, place, mistakes, access);
         if (!entry) continue;
         const auto [first, is_new] = instances.emplace(application_key(entry->application), *entry);
         if (!is_new && first->second != *entry) {
@@ -239,7 +239,7 @@ ReadApplications read_applications(Json& json, const std::string& path, Mistakes
         return read_application_list(*list, path, std::string(applications_key), mistakes, access);
     }
     ReadApplications list;
-    if (auto one = read_application(json, path, "", mistakes, access)) {
+    if (auto one = read_file_entry(json, path, "", mistakes, access)) {
         if (one->check)
             list.checks.emplace(instance_name(one->application), *std::move(one->check));
         list.applications.push_back(std::move(one->application));

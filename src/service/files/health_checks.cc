@@ -44,7 +44,7 @@ constexpr int times_most = 10;
 constexpr std::size_t path_bytes_max = 1024;
 constexpr std::size_t host_bytes_max = 255;
 constexpr std::size_t statuses_max = 32;
-constexpr std::size_t headers_max = 16;
+constexpr std::size_t check_headers_max = 16;
 constexpr std::size_t header_name_bytes_max = 64;
 constexpr std::size_t header_value_bytes_max = 1000;
 /// grpc.health.v1 has no limit. With this one the request easily fits into one frame.
@@ -65,7 +65,7 @@ constexpr std::array owned_keys = {
 constexpr std::array<std::string_view, 7> framing_headers = {
     "connection", "content-length", "expect", "te", "trailer", "transfer-encoding", "upgrade"};
 
-bool is_plain(std::string_view text) {
+bool is_plain_check_text(std::string_view text) {
     return std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
 }
 
@@ -163,15 +163,15 @@ std::string header_fault(const std::string& name, const std::string& value) {
 }
 
 /// {"Authorization": "Bearer x"}; Host is the key `host`.
-void read_headers(const Setting& key, CheckReading& check) {
+void read_check_headers(const Setting& key, CheckReading& check) {
     if (check.kind != CheckKind::Http) return;
     Fields& fields = key.fields;
     Json* const given = fields.object("headers");
     if (given == nullptr) return;
-    if (given->size() > headers_max) {
+    if (given->size() > check_headers_max) {
         return fields.refuse("headers", "has " + std::to_string(given->size()) +
-                                            " headers, at most " + std::to_string(headers_max) +
-                                            " are allowed");
+                                            " headers, at most " +
+                                            std::to_string(check_headers_max) + " are allowed");
     }
     for (auto& [name, value] : given->items()) {
         if (value.is_null()) continue;
@@ -194,7 +194,7 @@ void read_check_path(const Setting& key, CheckReading& check) {
     if (check.kind != CheckKind::Http) return;
     const std::string& path = check.path =
         key.fields.trimmed_text(key.spec.name).value_or(check.path);
-    if (!path.starts_with('/') || !is_plain(path) || path.size() > path_bytes_max) {
+    if (!path.starts_with('/') || !is_plain_check_text(path) || path.size() > path_bytes_max) {
         key.refuse(
             "must begin with '/' and have no spaces, only printable ASCII characters, at most " +
             std::to_string(path_bytes_max));
@@ -203,7 +203,7 @@ void read_check_path(const Setting& key, CheckReading& check) {
 
 void read_check_host(const Setting& key, CheckReading& check) {
     if (check.kind == CheckKind::Http) key.into(check.host);
-    if (!is_plain(check.host) || check.host.size() > host_bytes_max) {
+    if (!is_plain_check_text(check.host) || check.host.size() > host_bytes_max) {
         key.refuse("must be a host name, perhaps with a port");
     }
 }
@@ -260,7 +260,7 @@ void read_check_timeout(const Setting& key, CheckReading& check) {
 
 constexpr ValueType check_headers_type{
     .kind = ValueKind::Object,
-    .entries_max = headers_max,
+    .entries_max = check_headers_max,
     .schema =
         R"({"type": "object", "additionalProperties": {"type": ["string", "number", "null"]}})"};
 constexpr ValueType statuses_type{.is_list = true,
@@ -283,7 +283,7 @@ constexpr auto check_table = std::to_array<KeyRow<CheckReading>>({
     {"host", takes::text, in_words("`host-header`, or the first domain without `*`"), Shown::All,
      Needs::Reload, "`http`: the `Host` header", read_check_host},
     {"headers", check_headers_type, no_default, Shown::Nothing, Needs::Reload,
-     R"(`http`: further headers to send: `{"Authorization": "Bearer x"}`)", read_headers},
+     R"(`http`: further headers to send: `{"Authorization": "Bearer x"}`)", read_check_headers},
     {"status", statuses_type, R"("200-399")", Shown::All, Needs::Reload,
      R"(`http`: healthy statuses: `200`, `[200, "301-302"]`. Redirects are not followed)",
      read_statuses},

@@ -248,6 +248,8 @@ std::vector<FileValue> Registry::values_replaced_by(std::span<const OptionChange
     for (const FailoverRecord& each : state_->failovers.records())
         std::ranges::for_each(each.guards, add);
     for (const RuleRecord& rule : state_->sites.records().rules) {
+        // No machine has this value any more, and it may belong to an earlier site.
+        if (rule.is_withdrawn && rule.holders.empty()) continue;
         const SiteKey site = SiteKey::first_of(rule.application);
         const auto [first, end] = keys.equal_range(site);
         if (std::any_of(first, end, [&rule](const auto& each) { return each.second == rule.key; }))

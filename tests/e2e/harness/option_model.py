@@ -25,6 +25,8 @@ class Option:
         self.revoked: dict[str, int] = {}
         self.applied: dict[str, Value] = {}
         self.remembered: set[Value] = set()
+        self.withdrawn: set[Value] = set()
+        self.holders: set[str] = set()
         self.served = NOTHING
 
     def lets_in(self, value: Value, client: str) -> bool:
@@ -87,7 +89,9 @@ class Option:
 
     def set(self, machine: str, value: Value, writes_file: bool = True, source: int = SET) -> None:
         earlier = {self.files[each] for each in self.applied} | {*self.applied.values()}
-        earlier |= self.remembered | ({self.latest} if self.latest is not None else set())
+        # A machine that is offline may still have the guard that was withdrawn last.
+        earlier |= self.remembered or (self.withdrawn if self.holders else set())
+        earlier |= set() if self.latest is None else {self.latest}
         self.replace(earlier, value, source)
         if writes_file:
             self.files[machine] = value
@@ -128,11 +132,12 @@ class Option:
         changed = {value for each, value in applied.items()
                    if value and value != self.applied.get(each)}
         if any(self.applied.get(each) and not value for each, value in applied.items()):
-            self.remembered = set()
+            self.withdrawn, self.remembered = self.remembered or self.withdrawn, set()
         if self.is_guard and (changed or (all(applied.values()) and not self.remembered)):
             self.remembered = changed or {*applied.values()}
         if not any(applied.values()):
             self.remembered = {self.applied_to(each) for each in self.remembered} - {NOTHING}
+        self.holders = (self.holders - {*running}) | {each for each in running if applied[each]}
         self.applied = applied
 
     def expected(self) -> list[Value]:
@@ -148,9 +153,3 @@ class Option:
         counts = collections.Counter(values)
         tied = [each for each in counts if counts[each] == max(counts.values())]
         return [self.served] if self.served in tied else tied
-
-    def lose_last_backend(self) -> None:
-        """Rule 9."""
-        self.applied, self.remembered = {}, set()
-        if not (self.is_guard and self.latest):
-            self.latest, self.replaced, self.revoked = None, {}, {}
