@@ -19,6 +19,7 @@
 #include <ranges>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 
 #include "text/json.h"
@@ -111,8 +112,14 @@ class StructFields {
         if constexpr (std::integral<Value> || std::same_as<Value, std::string> ||
                       std::same_as<Value, Json>) {
             return Json(std::move(field));
+        } else if constexpr (std::is_enum_v<Value>) {
+            return static_cast<std::uint64_t>(field);
         } else if constexpr (requires { field.has_value(); }) {
             return field ? written(*field) : Json();
+        } else if constexpr (requires { typename Value::mapped_type; }) {
+            Json object = Json::object();
+            for (auto& [key, entry] : field) object[key] = written(entry);
+            return object;
         } else if constexpr (std::ranges::range<Value>) {
             Json list = Json::array();
             for (typename Value::value_type entry : field) list.push_back(written(entry));
@@ -137,6 +144,17 @@ class StructFields {
             const Found found = take_count(value, count, std::numeric_limits<Value>::max());
             if (found == Found::Value) field = static_cast<Value>(count);
             return found;
+        } else if constexpr (std::is_enum_v<Value>) {
+            auto number = static_cast<std::underlying_type_t<Value>>(field);
+            const Found found = take(value, number, limits);
+            field = static_cast<Value>(number);
+            return found;
+        } else if constexpr (requires { typename Value::mapped_type; }) {
+            if (!value.is_object()) return Found::OtherType;
+            for (const auto& [key, entry] : value.get_ref<const Json::object_t&>()) {
+                if (take(entry, field[key], limits) != Found::Value) return Found::OtherType;
+            }
+            return Found::Value;
         } else if constexpr (requires { field.has_value(); }) {
             const Found found = take(value, field.emplace(), limits);
             if (found != Found::Value) field.reset();

@@ -3,19 +3,50 @@
 #include <array>
 #include <ranges>
 
-#include "text/json_members.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderPause, until, reason)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DomainRecord, order, pause, refusals, is_outdated,
-                                                failed, doubt, retry_at)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PublishedValue, domain, name, value, at,
-                                                withdraw_at)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacedOrder, at, domain, is_renewal, is_refused)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(OrderLedger, directory, email, account, pause,
-                                                domains, orders, published)
+static void visit_fields(StructFields& json, OrderPause& pause) {
+    json.optional("until", pause.until);
+    json.optional("reason", pause.reason, any_text);
+}
+
+static void visit_fields(StructFields& json, DomainRecord& record) {
+    json.optional("order", record.order, any_text);
+    json.optional("pause", record.pause);
+    json.optional("refusals", record.refusals);
+    json.optional("is_outdated", record.is_outdated);
+    json.optional("failed", record.failed);
+    json.optional("doubt", record.doubt, any_text);
+    json.optional("retry_at", record.retry_at);
+}
+
+static void visit_fields(StructFields& json, PublishedValue& published) {
+    json.optional("domain", published.domain, any_text);
+    json.optional("name", published.name, any_text);
+    json.optional("value", published.value, any_text);
+    json.optional("at", published.at);
+    json.optional("withdraw_at", published.withdraw_at);
+}
+
+static void visit_fields(StructFields& json, PlacedOrder& order) {
+    json.optional("at", order.at);
+    json.optional("domain", order.domain, any_text);
+    json.optional("is_renewal", order.is_renewal);
+    json.optional("is_refused", order.is_refused);
+}
+
+static void visit_fields(StructFields& json, OrderLedger& ledger) {
+    json.optional("directory", ledger.directory, any_text);
+    json.optional("email", ledger.email, any_text);
+    json.optional("account", ledger.account, any_text);
+    json.optional("pause", ledger.pause);
+    json.optional("domains", ledger.domains);
+    json.optional("orders", ledger.orders);
+    json.optional("published", ledger.published);
+}
 
 namespace {
 
@@ -94,13 +125,16 @@ std::optional<OrderPause> OrderLedger::limit_for(const NextOrder& order, bool is
 }
 
 std::string encode_ledger(const OrderLedger& ledger) {
-    Json json = ledger;
-    json["version"] = 1;
-    return json_text(json) + "\n";
+    return json_text(struct_json(ledger, {{"version", 1}})) + "\n";
 }
 
 Result<OrderLedger> parse_ledger(std::string_view text) {
-    return parse_members<OrderLedger>(text);
+    const Result<Json> json = parse_json(text, {.bytes_max = text.size()});
+    if (!json) return tl::unexpected(json.error());
+    std::size_t skipped = 0;
+    auto ledger = read_struct<OrderLedger>(*json, &skipped);
+    if (!ledger || skipped > 0) return fail("a member has the wrong type");
+    return *std::move(ledger);
 }
 
 }  // namespace scrimp::service

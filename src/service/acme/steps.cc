@@ -6,36 +6,73 @@
 #include "base/ascii.h"
 #include "base/endpoint.h"
 #include "service/entrance/zone_json.h"
-#include "text/json_members.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Authority, directory, email, ca_file,
-                                                account_key_path, is_public, profile, eab_key_id,
-                                                eab_key_path)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Proof, url, token, answer)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepRequest, step, domain, authority, account,
-                                                order, renewal_id, proof, csr, http_port, zone,
-                                                txt_name, change)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(StepResult, fate, reason, retry_seconds, account,
-                                                order, proof, chain, window_start, window_end,
-                                                txt_name, registered, change, is_unread)
+static void visit_fields(StructFields& json, Authority& authority) {
+    json.optional("directory", authority.directory, any_text);
+    json.optional("email", authority.email, any_text);
+    json.optional("ca_file", authority.ca_file, any_text);
+    json.optional("account_key_path", authority.account_key_path, any_text);
+    json.optional("is_public", authority.is_public);
+    json.optional("profile", authority.profile, any_text);
+    json.optional("eab_key_id", authority.eab_key_id, any_text);
+    json.optional("eab_key_path", authority.eab_key_path, any_text);
+}
+
+static void visit_fields(StructFields& json, Proof& proof) {
+    json.optional("url", proof.url, any_text);
+    json.optional("token", proof.token, any_text);
+    json.optional("answer", proof.answer, any_text);
+}
+
+static void visit_fields(StructFields& json, StepRequest& request) {
+    json.optional("step", request.step);
+    json.optional("domain", request.domain, any_text);
+    json.optional("authority", request.authority);
+    json.optional("account", request.account, any_text);
+    json.optional("order", request.order, any_text);
+    json.optional("renewal_id", request.renewal_id, any_text);
+    json.optional("proof", request.proof);
+    json.optional("csr", request.csr, any_text);
+    json.optional("http_port", request.http_port);
+    json.optional("zone", request.zone);
+    json.optional("txt_name", request.txt_name, any_text);
+    json.optional("change", request.change, any_text);
+}
+
+static void visit_fields(StructFields& json, StepResult& result) {
+    json.optional("fate", result.fate);
+    json.optional("reason", result.reason, any_text);
+    json.optional("retry_seconds", result.retry_seconds);
+    json.optional("account", result.account, any_text);
+    json.optional("order", result.order, any_text);
+    json.optional("proof", result.proof);
+    json.optional("chain", result.chain, any_text);
+    json.optional("window_start", result.window_start);
+    json.optional("window_end", result.window_end);
+    json.optional("txt_name", result.txt_name, any_text);
+    json.optional("registered", result.registered, any_text);
+    json.optional("change", result.change, any_text);
+    json.optional("is_unread", result.is_unread);
+}
 
 std::string encode_step(const StepRequest& request) {
-    return json_text(request);
+    return json_text(struct_json(request));
 }
 
 std::string encode_step(const StepResult& result) {
-    return json_text(result);
+    return json_text(struct_json(result));
 }
 
 Result<StepRequest> parse_step_request(std::string_view text) {
-    return parse_members<StepRequest>(text);
+    return parse_struct<StepRequest>(text);
 }
 
 Result<StepResult> parse_step_result(std::string_view text) {
-    return parse_members<StepResult>(text);
+    return parse_struct<StepResult>(text);
 }
 
 bool is_public_name(std::string_view name) {

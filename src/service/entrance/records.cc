@@ -1,32 +1,55 @@
 #include "service/entrance/records.h"
 
 #include "service/entrance/zone_json.h"
-#include "text/json_members.h"
 #include "text/json_writer.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordSet, name, type, values, ttl)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordChange, name, type, add, remove, ttl,
-                                                expected)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordsRequest, zone, changes, reads)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RecordsResult, fate, reason, retry_seconds, sets,
-                                                has_condition)
+static void visit_fields(StructFields& json, RecordSet& set) {
+    json.optional("name", set.name, any_text);
+    json.optional("type", set.type, any_text);
+    json.optional("values", set.values, any_text);
+    json.optional("ttl", set.ttl);
+}
+
+static void visit_fields(StructFields& json, RecordChange& change) {
+    json.optional("name", change.name, any_text);
+    json.optional("type", change.type, any_text);
+    json.optional("add", change.add, any_text);
+    json.optional("remove", change.remove, any_text);
+    json.optional("ttl", change.ttl);
+    json.optional("expected", change.expected, any_text);
+}
+
+static void visit_fields(StructFields& json, RecordsRequest& request) {
+    json.optional("zone", request.zone);
+    json.optional("changes", request.changes);
+    json.optional("reads", request.reads);
+}
+
+static void visit_fields(StructFields& json, RecordsResult& result) {
+    json.optional("fate", result.fate);
+    json.optional("reason", result.reason, any_text);
+    json.optional("retry_seconds", result.retry_seconds);
+    json.optional("sets", result.sets);
+    json.optional("has_condition", result.has_condition);
+}
 
 std::string encode_records(const RecordsRequest& request) {
-    return json_text(request);
+    return json_text(struct_json(request));
 }
 
 std::string encode_records(const RecordsResult& result) {
-    return json_text(result);
+    return json_text(struct_json(result));
 }
 
 Result<RecordsRequest> parse_records_request(std::string_view text) {
-    return parse_members<RecordsRequest>(text);
+    return parse_struct<RecordsRequest>(text);
 }
 
 Result<RecordsResult> parse_records_result(std::string_view text) {
-    return parse_members<RecordsResult>(text);
+    return parse_struct<RecordsResult>(text);
 }
 
 bool is_in_zone(std::string_view name, const DnsZone& zone) {

@@ -2,9 +2,14 @@
 #pragma once
 
 #include "service/entrance/records.h"
+#include "text/struct_fields.h"
 
 namespace scrimp::service {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DnsZone, provider, name, config)
+inline void visit_fields(StructFields& json, DnsZone& zone) {
+    json.optional("provider", zone.provider, any_text);
+    json.optional("name", zone.name, any_text);
+    json.optional("config", zone.config);
+}
 
 }  // namespace scrimp::service
