@@ -45,11 +45,9 @@ if(SCRIMP_WHOLE)
     scrimp_library(scrimplb_library scrimplb ${parts})
     set_target_properties(scrimplb_library PROPERTIES OUTPUT_NAME scrimplb)
     target_link_libraries(scrimplb_library INTERFACE
-        nlohmann_json::nlohmann_json spdlog::spdlog_header_only
+        nlohmann_json::nlohmann_json fmt::fmt-header-only
         "$<BUILD_INTERFACE:${HOGWEED_LIBRARY};${NETTLE_LIBRARY};${GMP_LIBRARY};${ZLIB_ARCHIVE}>"
         "$<BUILD_INTERFACE:${MBEDX509_LIBRARY};${MBEDCRYPTO_LIBRARY}>")
-    # Our headers must be compiled with the same definitions as the library.
-    target_compile_definitions(scrimplb_library INTERFACE SPDLOG_FMT_EXTERNAL_HO)
 endif()
 
 if(NOT SCRIMP_INSTALL)

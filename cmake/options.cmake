@@ -1,8 +1,7 @@
 # The compiler and linker flags that all targets share.
 add_library(scrimp_options INTERFACE)
 target_include_directories(scrimp_options INTERFACE ${PROJECT_SOURCE_DIR}/src)
-target_compile_definitions(scrimp_options INTERFACE
-    SCRIMP_VERSION="${PROJECT_VERSION}" SPDLOG_FMT_EXTERNAL_HO)
+target_compile_definitions(scrimp_options INTERFACE SCRIMP_VERSION="${PROJECT_VERSION}")
 foreach(folder IN ITEMS ${MUSTACHE_INCLUDE_DIR} ${TOML_INCLUDE_DIR})
     if(folder)
         target_include_directories(scrimp_options SYSTEM INTERFACE ${folder})

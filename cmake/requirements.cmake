@@ -63,7 +63,6 @@ endif()
 
 scrimp_package(nlohmann-json3-dev nlohmann_json::nlohmann_json nlohmann_json 3.11)
 scrimp_package(libfmt-dev fmt::fmt-header-only fmt)
-scrimp_package(libspdlog-dev spdlog::spdlog_header_only spdlog)
 scrimp_header(libkainjow-mustache-dev MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp)
 # Nettle's public-key half, for permits, and the arithmetic that it stands on.
 scrimp_system_library(nettle-dev HOGWEED_LIBRARY hogweed)

@@ -9,7 +9,7 @@ case $release in
     'debian 12') boost_package=libboost1.81-dev ;; # Its libboost-dev, 1.74, is too old.
     *) boost_package=libboost-dev ;;
 esac
-library_packages=("$boost_package" libspdlog-dev libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
+library_packages=("$boost_package" libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
     libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
 build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
@@ -52,6 +52,7 @@ declare -A suite_packages=(
     ['harness\.knot']='knot knot-dnsutils'
     ['harness\.openapi']=python3-jsonschema
     ['harness\.prometheus']=prometheus
+    ['harness\.released']=libspdlog-dev
     ['import.*javascript']=npm
     ['packaging/release']="${package_packages[*]} mmdebstrap"
     [gunicorn]='gunicorn python3-django python3-aiohttp'
@@ -60,6 +61,7 @@ declare -A suite_packages=(
     ['real jq']=jq
     [keepalived]=keepalived
     [nmap]=nmap
+    [rsync]=rsync
     [socat]=socat
     ['harness\.homes']='wireguard-tools wireguard-go'
 )

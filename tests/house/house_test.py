@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BANNED_IN_PURE_MODULES = re.compile(
     r"\b(?:steady_clock|system_clock|high_resolution_clock|random_device|mt19937\w*|srand|getrandom"
     r"|ifstream|ofstream|fstream|fopen|std::thread|std::jthread|std::mutex|std::async|sleep_for"
-    r"|usleep|nanosleep|getenv|recvfrom|sendto|posix_spawn|gettimeofday|clock_gettime|spdlog"
+    r"|usleep|nanosleep|getenv|recvfrom|sendto|posix_spawn|gettimeofday|clock_gettime"
     r"|std::cout|std::cerr|std::cin)\b|(?<![\w.>:])(?:rand|time|socket|system|fork)\("
     r"|(?:std::time|(?<!\w)::open)\("
     r"|#include <(?:thread|mutex|fstream|iostream|random|future|condition_variable|sys/socket\.h"

@@ -5,24 +5,23 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
+#include <chrono>
 #include <condition_variable>
 #include <memory>
 #include <mutex>
 #include <system_error>
 #include <utility>
 
-#include <spdlog/details/null_mutex.h>
-#include <spdlog/logger.h>
-#include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/base_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <fmt/format.h>
 
 #include "base/assert.h"
 #include "base/backoff.h"
 #include "base/unescape.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
+#include "text/dates.h"
 
 namespace scrimp::runtime {
 namespace {
@@ -115,67 +114,32 @@ namespace {
 /// Long enough for a reader that is slow, and short for a process that ends.
 constexpr Duration log_flush_timeout = std::chrono::seconds{1};
 
-std::unique_ptr<spdlog::formatter> make_formatter() {
-    return std::make_unique<spdlog::pattern_formatter>("%Y-%m-%dT%H:%M:%S.%eZ %l %v",
-                                                       spdlog::pattern_time_type::utc);
-}
+std::atomic<LogLevel> lowest_written = LogLevel::Info;
 
-/// Created at first use and never destroyed, since a destructor may log the last line.
-spdlog::logger& logger() {
-    static spdlog::logger* const one = [] {
-        auto* made =
-            new spdlog::logger("scrimplb", std::make_shared<spdlog::sinks::stderr_sink_st>());
-        made->set_formatter(make_formatter());
-        made->set_level(spdlog::level::info);
-        return made;
-    }();
-    return *one;
-}
-
-std::string formatted(spdlog::formatter& formatter, const spdlog::details::log_msg& message) {
-    spdlog::memory_buf_t text;
-    formatter.format(message, text);
-    return {text.data(), text.size()};
+std::string stamped_line(LogLevel level, std::string_view text) {
+    constexpr std::array names{"debug", "info", "warning", "error"};
+    const auto milliseconds =
+        std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+    std::string time = rfc3339(milliseconds / 1000);
+    time.pop_back();
+    return fmt::format("{}.{:03}Z {} {}\n", time, milliseconds % 1000,
+                       names.at(static_cast<std::size_t>(level)), text);
 }
 
 std::string note_of(std::uint64_t left_out) {
-    const std::string sentence = "log: " + std::to_string(left_out) +
-                                 " lines were left out because standard error was not being read; "
-                                 "scrimplb events shows recent events";
-    return formatted(*make_formatter(), {"scrimplb", spdlog::level::warn, sentence});
+    return stamped_line(LogLevel::Warning,
+                        fmt::format("log: {} lines were left out because standard error was not "
+                                    "being read; scrimplb events shows recent events",
+                                    left_out));
 }
 
-class BackgroundSink final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
-  public:
-    void flush_for(Duration longest) { writer_.flush(longest); }
+/// Null while callers write their own lines. It is never destroyed, because a destructor may log.
+LineWriter* background_writer = nullptr;
 
-  protected:
-    void sink_it_(const spdlog::details::log_msg& message) override {
-        writer_.write(formatted(*formatter_, message));
-    }
-    void flush_() override {}
-
-  private:
-    LineWriter writer_{STDERR_FILENO, note_of};
-};
-
-/// Null while lines are written by those who log them. Never destroyed, like the logger.
-std::shared_ptr<BackgroundSink>& background() {
-    static auto& one = *new std::shared_ptr<BackgroundSink>;
-    return one;
-}
-
-/// Never destroyed, like the logger.
+/// Never destroyed, for the same reason.
 EventListener& listener() {
     static EventListener& one = *new EventListener;
     return one;
-}
-
-constexpr std::array spdlog_levels{spdlog::level::debug, spdlog::level::info, spdlog::level::warn,
-                                   spdlog::level::err};
-
-spdlog::level::level_enum level_of(LogLevel level) {
-    return spdlog_levels[static_cast<std::size_t>(level)];
 }
 
 void append_escaped(std::string& out, unsigned char byte) {
@@ -200,24 +164,22 @@ void append_escaped(std::string& out, unsigned char byte) {
 }  // namespace
 
 void set_log_level(LogLevel level) {
-    logger().set_level(level_of(level));
+    lowest_written = level;
 }
 
 void write_log_in_background() {
-    SCRIMP_ASSERT(!background());
+    SCRIMP_ASSERT(background_writer == nullptr);
     try {
-        background() = std::make_shared<BackgroundSink>();
+        background_writer = new LineWriter(STDERR_FILENO, note_of);
     } catch (const std::system_error& error) {
         return log_warning(std::string("log: cannot start its thread: ") + error.what() +
                            "; the node blocks whenever standard error is not read");
     }
-    background()->set_formatter(make_formatter());
-    logger().sinks() = {background()};
     before_abort(flush_log);
 }
 
 void flush_log() {
-    if (background()) background()->flush_for(log_flush_timeout);
+    if (background_writer != nullptr) background_writer->flush(log_flush_timeout);
 }
 
 void set_log_listener(LogListener given) {
@@ -231,11 +193,15 @@ void set_event_listener(EventListener given) {
 }
 
 void log_event(LogLevel level, std::string_view line, EventFields fields) {
-    const bool written = logger().should_log(level_of(level));
+    const bool written = level >= lowest_written;
     const bool told = level != LogLevel::Debug && listener();
     if (!written && !told) return;
     const std::string safe = escape_line(unescaped(line));
-    if (written) logger().log(level_of(level), spdlog::string_view_t(safe.data(), safe.size()));
+    if (written && background_writer != nullptr) {
+        background_writer->write(stamped_line(level, safe));
+    } else if (written) {
+        write_to_descriptor(STDERR_FILENO, stamped_line(level, safe));
+    }
     for (EventField& field : fields) field.value = escape_line(unescaped(field.value));
     if (told) listener()(level, safe, std::move(fields));
 }
