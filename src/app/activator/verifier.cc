@@ -40,7 +40,6 @@ TextVerifier::TextVerifier(const proxy::Generator& generator, proxy::RenderOptio
 Result<NotedPaths> TextVerifier::verify(const std::string& text) {
     if (latest_ && latest_->text == text) return latest_->paths;
     latest_.reset();
-    ++renderings_;
     const auto input = proxy::check_rendering(generator_, text, options_);
     if (!input) return tl::unexpected(input.error());
     latest_ = Verified{text,

@@ -38,8 +38,6 @@ class TextVerifier {
     [[nodiscard]] std::set<std::string> local_paths_in(std::string_view note) const;
     /// Frees the latest verified text. Call this when that text has been installed.
     void forget_text();
-    /// How many texts were rendered for a verification.
-    [[nodiscard]] std::size_t renderings() const { return renderings_; }
 
   private:
     struct Verified {
@@ -50,7 +48,6 @@ class TextVerifier {
     const proxy::Generator& generator_;
     proxy::RenderOptions options_;
     std::optional<Verified> latest_;
-    std::size_t renderings_ = 0;
 };
 
 }  // namespace scrimp::app

@@ -36,12 +36,19 @@ class TextVerifierTest : public testing::Test {
 
 TEST_F(TextVerifierTest, renders_a_text_once_for_its_check_and_its_activation) {
     const std::string text = text_with_folder("/srv/www");
+    static int renderings = 0;
+    proxy::Generator counting = nginx_;
+    counting.render = [](const auto& table, const auto& options) {
+        ++renderings;
+        return proxy::find_generator("nginx")->render(table, options);
+    };
+    TextVerifier verifier(counting, options_);
     for (int request = 0; request < 2; ++request) {
-        const auto paths = verifier_.verify(text);
+        const auto paths = verifier.verify(text);
         ASSERT_TRUE(paths) << paths.error().message;
         EXPECT_EQ(paths->local, std::set<std::string>{"/srv/www"});
     }
-    EXPECT_EQ(verifier_.renderings(), 1U);
+    EXPECT_EQ(renderings, 1);
 }
 
 TEST_F(TextVerifierTest, verifies_every_text_that_differs_from_the_latest) {
