@@ -80,6 +80,7 @@ def add_scripts(root: pathlib.Path) -> None:
     shutil.copytree(SOURCES / "container", root / "usr/lib/scrimplb/container",
                     ignore=shutil.ignore_patterns("README.md", "nginx.conf"))
     for source, path in {"scrimplb-boot": "usr/lib/scrimplb/scrimplb-boot",
+                         "scrimplb-permissions": "usr/lib/scrimplb/scrimplb-permissions",
                          "container/nginx.conf": "etc/nginx/nginx.conf",
                          "../docs/troubleshooting.md": "usr/share/doc/scrimplb/troubleshooting.md",
                          "../LICENSE": "usr/share/doc/scrimplb/copyright"}.items():

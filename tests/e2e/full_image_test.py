@@ -203,6 +203,32 @@ class Long(ComposeCase):
         for name in ("wiki", "blog"):
             self.wait_served(vps, name)
 
+    def test_a_plain_copy_of_the_volume_is_a_backup(self):
+        vps = ComposeHost(self, "vps", VPS, "compose.yaml")
+        volume = vps.folder / "volume"
+        volume.mkdir()
+        vps.configure(volumes=[f"{volume}:/data"])
+        serve_on_localhost(self, vps)
+        vps.compose(UP)
+        vps.compose(SERVE)
+        self.wait_served(vps, "shop")
+        vps.run("echo sesame | scrimplb set shop.example.com basic-auth ann")
+        with connect(self) as connection:
+            serial = connection.getpeercert()["serialNumber"]
+        for copy in ("cp -r volume copy", "rsync -rl volume/ copy",
+                     "mkdir copy; tar -cC volume . | tar -x --no-same-owner -C copy",
+                     "cp -r volume copy; chown -hR 1234:1234 copy; chmod -R go= copy"):
+            vps.compose("docker compose down")
+            run("sh", "-ec", f"{copy}; rm -r volume; mv copy volume", cwd=vps.folder)
+            vps.compose(UP)
+            self.wait_served(vps, "ann:sesame@shop")
+            self.assertEqual(self.visit("shop"), 401)
+            vps.wait_healthy()
+            with connect(self) as connection:
+                self.assertEqual(connection.getpeercert()["serialNumber"], serial)
+            self.assertIn("basic-auth was added", vps.run("scrimplb events --since 30d"))
+            self.assertNotRegex(vps.try_run("scrimplb status").stdout, "damaged|guards-lost")
+
     def test_the_redirect_is_turned_off_and_a_new_certificate_is_forced(self):
         def serial():
             with connect(self, "wiki") as connection:

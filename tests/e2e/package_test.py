@@ -28,6 +28,7 @@ PROGRAM_FILES = {
     "/usr/lib/scrimplb/scrimplb-boot", "/usr/lib/systemd/system/scrimplb-boot.service",
     "/usr/lib/scrimplb/scrimplb-conntrack", "/usr/lib/systemd/system/scrimplb-conntrack.service",
     "/usr/lib/systemd/system/scrimplb.service.d/50-conntrack.conf",
+    "/usr/lib/scrimplb/scrimplb-permissions",
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf", NEEDRESTART,
     "/usr/share/bash-completion/completions/scrimplb",
     "/usr/share/fish/vendor_completions.d/scrimplb.fish", "/usr/share/lintian/overrides/scrimplb",

@@ -19,6 +19,7 @@ inline constexpr const char* main_file = "/etc/scrimplb/scrimp.json";
 inline constexpr const char* keyring_file = "/etc/scrimplb/keyring.json";
 inline constexpr const char* applications = "/etc/scrimplb/applications.d";
 inline constexpr const char* state = "/var/lib/scrimplb";
+inline constexpr const char* permissions_script = "/usr/lib/scrimplb/scrimplb-permissions";
 inline constexpr const char* tunnel_key = "/etc/scrimplb/tunnel.key";
 inline constexpr const char* tunnel_socket = "/run/scrimplb-tunnel.sock";
 

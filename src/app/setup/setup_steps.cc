@@ -100,16 +100,6 @@ Result<void> start_proxy(const SetupChange& change, const CommandOptions& comman
         .and_then([] { return start_unit("scrimplb-activate.socket"); });
 }
 
-/// Files from a backup may be root's. If this fails, the node's start says so.
-void adopt_copied_files(const runtime::User& user) {
-    for (const char* const secret : {packaged::keyring_file, dns_token_path})
-        std::ignore = chown(secret, user.id, user.group);
-    (void)runtime::ask_program({"find", packaged::main_file, packaged::applications, "-type", "f",
-                                "-perm", "640", "-group", "root", "-exec", "chgrp", user.name, "{}",
-                                "+"});
-    (void)runtime::ask_program({"chown", "-R", user.name + ":", packaged::state});
-}
-
 /// A node of this version that runs as its file says is left alone.
 Result<void> start_node(const SetupChange& change, const CommandOptions& command) {
     const runtime::User user = *runtime::user_named(packaged::user);
@@ -128,7 +118,8 @@ Result<void> start_node(const SetupChange& change, const CommandOptions& command
         .and_then([&] { return write_keys(change, command); })
         .and_then([&] { return write_dns_token(change, user, command); })
         .and_then([&] {
-            if (!stays) adopt_copied_files(user);
+            // If this fails, the node's start names the file.
+            if (!stays) (void)runtime::ask_program({packaged::permissions_script});
             return change.changes_file ? change.file.write(change.text, user.group, command)
                                        : Result<void>();
         })

@@ -114,6 +114,9 @@ class Service:
                                  f"{parent}/{folder}")
         if unit.all("StateDirectory"):
             environment["STATE_DIRECTORY"] = f"/var/lib/{unit.last('StateDirectory')}"
+        for command in unit.all("ExecStartPre"):
+            if command.startswith("-+") and machine.root.file(command[2:]).exists():
+                machine.root.run(command[2:])
         path = f"/run/{name}.notify"
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as ready:
             machine.root.file(path).unlink(missing_ok=True)
