@@ -61,6 +61,15 @@ inline constexpr ProblemKind state_file_damaged{
     "file as `NAME.damaged`. Run `scrimplb apps` to check that all sites and their access rules "
     "are present. Then delete `NAME.damaged`."};
 
+inline constexpr ProblemKind guards_lost{
+    "guards-lost", ProblemSeverity::Warning, "The balancer has lost its record of guards",
+    "The balancer's state was damaged or deleted, so an old file could bring back access that you "
+    "revoked. A site that would be less protected than before rejects all clients. If the earlier "
+    "guards are unknown, the proxy keeps its whole configuration. Check each site with `scrimplb "
+    "set SITE` on a backend, and set any guard that is missing. Then run `scrimplb config unpin` "
+    "on "
+    "the balancer."};
+
 inline constexpr ProblemKind name_conflict{"name-conflict", ProblemSeverity::Warning,
                                            "Two machines have the same node name",
                                            "Each node needs a unique name. Set another `node-name` "
@@ -157,6 +166,6 @@ inline constexpr std::array node_kinds{
     &gossip_unencrypted,    &backends_unreachable, &pin_lost,
     &proxy_limitation,      &connection_limit_low, &connection_limit_reached,
     &site_overloaded,       &conntrack_table_full, &failover_update_failed,
-    &failover_address_dead, &failover_limited};
+    &failover_address_dead, &failover_limited,     &guards_lost};
 
 }  // namespace scrimp::problems

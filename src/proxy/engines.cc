@@ -130,6 +130,26 @@ std::string generator_names(bool (*has)(const Generator&)) {
     return names;
 }
 
+bool shows_guards(std::string_view generator, std::string_view text) {
+    constexpr auto signs = std::to_array<std::pair<std::string_view, std::string_view>>({
+        {"nginx", "  deny "},
+        {"nginx", "return 403;"},
+        {"nginx", "auth_basic_user_file "},
+        {"nginx", "auth_request /.well-known/scrimplb/login/"},
+        {"haproxy", "acl scrimp_denied "},
+        {"haproxy", "acl scrimp_allowed "},
+        {"haproxy", "http_auth("},
+        {"haproxy", "ssl_c_verify"},
+        {"haproxy", "txn.scrimp_admitted"},
+        {"caddy", R"("status_code": 403)"},
+        {"caddy", R"("http_basic")"},
+        {"caddy", "{http.vars.scrimp_user_0}"},
+    });
+    return std::ranges::any_of(signs, [&](const auto& sign) {
+        return sign.first == generator && text.find(sign.second) != std::string_view::npos;
+    });
+}
+
 std::string without_secrets(std::string_view text) {
     std::string shown;
     shown.reserve(text.size());

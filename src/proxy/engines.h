@@ -24,6 +24,10 @@ extern const std::string_view usual_proxy;
 /// computes, such as "$host", stay.
 [[nodiscard]] std::string without_secrets(std::string_view text);
 
+/// Returns true if a text of this generator enforces any guard. It is for a balancer that has lost
+/// its records, and is always false for a custom template.
+[[nodiscard]] bool shows_guards(std::string_view generator, std::string_view text);
+
 /// The input note for a text that an earlier version stored without one; empty if the text has one,
 /// or does not tell its input. It is in no generator's row, so the activation helper does not link
 /// it.

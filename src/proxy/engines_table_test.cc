@@ -13,6 +13,7 @@
 
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
+#include "service/application/access_control.h"
 #include "service/application/options_json.h"
 #include "text/json.h"
 
@@ -142,6 +143,27 @@ Texts names_in(const std::string& cell) {
         if (is_code) names.push_back(part);
     }
     return names;
+}
+
+TEST(Engines, show_a_guard_in_their_text_only_if_they_enforce_one) {
+    for (const char* const name : {"nginx", "haproxy", "caddy"}) {
+        const Generator& engine = *find_generator(name);
+        std::size_t guarded = 0;
+        for (const auto& [key, values] : ways_to_ask()) {
+            for (const Application& application : asked_by({std::string(key)})) {
+                if (engine.lacks(application)) continue;
+                const service::Route route{application, {{"b1", *parse_endpoint("10.0.0.2:80")}}};
+                const auto rendered = engine.render(
+                    {.routes = {route}},
+                    {.tls_chain_path = "/c.pem", .tls_key_path = "/c.pem", .target_path = "/t"});
+                ASSERT_TRUE(rendered) << name << " " << key << ": " << rendered.error().message;
+                const bool has_guard = service::has_guard(*application.options);
+                EXPECT_EQ(shows_guards(name, rendered->text), has_guard) << name << " " << key;
+                guarded += has_guard ? 1U : 0U;
+            }
+        }
+        EXPECT_GE(guarded, 5U) << name;
+    }
 }
 
 TEST(Engines, can_do_what_their_table_says_and_refuse_the_rest) {

@@ -123,6 +123,19 @@ TEST(StoredHours, lose_only_the_lines_that_are_damaged) {
     }
 }
 
+TEST(StoredHours, keep_an_access_change_among_many_outages) {
+    HourRecord record{.events = {{.at = 1, .kind = SiteEvent::Kind::Access, .places = {"a:1"}}}};
+    for (std::int64_t at = 2; at <= 1200; ++at)
+        record.events.push_back({.at = at, .places = {"b:1"}});
+    HistoryView view(0, 1, {}, true);
+    EXPECT_EQ(view.omission_text(), "");
+    view.add(0, record);
+    view.finish();
+    EXPECT_EQ(view.events().front(), record.events.front());
+    EXPECT_EQ(view.events().back(), record.events.back());
+    EXPECT_TRUE(view.omission_text().starts_with("This list omits 200 events."));
+}
+
 TEST(StoredHours, are_not_expired_by_a_wrong_clock) {
     std::vector<std::int64_t> hours{900'000};
     for (std::int64_t hour = 1000; hours.size() <= history_hours_max; ++hour) hours.push_back(hour);

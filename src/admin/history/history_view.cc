@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -151,12 +152,40 @@ void HistoryView::add(std::int64_t hour, const HourRecord& record) {
 void HistoryView::finish() {
     merge_events(events_);
     unmerged_places_ = 0;
-    std::size_t kept = 0;
-    for (std::size_t places = 0;
-         kept < std::min(events_.size(), history_events_max) && places < event_places_max;)
-        places += events_[events_.size() - ++kept].places.size();
-    omitted_events_ += events_.size() - kept;
-    events_.erase(events_.begin(), events_.end() - static_cast<std::ptrdiff_t>(kept));
+    // Access changes are kept first, so that a site with many outages cannot displace them.
+    std::vector<SiteEvent> kept;
+    std::size_t places = 0;
+    using enum SiteEvent::Kind;
+    for (const SiteEvent::Kind kind : {Access, Deployment, Outage}) {
+        for (const SiteEvent& each : std::views::reverse(events_)) {
+            if (each.kind != kind || kept.size() == history_events_max ||
+                places >= event_places_max)
+                continue;
+            places += each.places.size();
+            kept.push_back(each);
+        }
+    }
+    omitted_events_ += events_.size() - kept.size();
+    std::ranges::sort(kept);
+    events_ = std::move(kept);
+}
+
+void HistoryView::add_fault(const std::string& fault) {
+    if (unreadable_hours_++ == 0) first_fault_ = fault;
+}
+
+std::string HistoryView::fault_text() const {
+    if (unreadable_hours_ == 0) return "";
+    return fmt::format("The history of {} is incomplete: {}", counted(unreadable_hours_, "hour"),
+                       as_sentence(first_fault_));
+}
+
+std::string HistoryView::omission_text() const {
+    if (omitted_events_ == 0) return fault_text();
+    return join_sentences(
+        fmt::format("This list omits {}. It prefers access changes and recent events.",
+                    counted(omitted_events_, "event")),
+        fault_text());
 }
 
 std::string HistoryView::json(std::span<const Site> current) const {
@@ -198,6 +227,7 @@ std::string HistoryView::json(std::span<const Site> current) const {
     for (const SiteEvent& each : events_) write_site_event(json, each);
     json.end_list();
     json.field("omitted_events", omitted_events_);
+    if (unreadable_hours_ > 0) json.field("fault", fault_text());
     json.end_object();
     return std::move(json).take();
 }
@@ -238,7 +268,7 @@ std::string HistoryView::site_text(const Site& site) const {
 std::string HistoryView::text(std::span<const Site> current) const {
     std::string text;
     for (const Site& each : current) text.append(text.empty() ? "" : "\n").append(site_text(each));
-    return text;
+    return unreadable_hours_ == 0 ? text : text + status_line("history", fault_text());
 }
 
 Event as_logged(const SiteEvent& event) {

@@ -23,6 +23,8 @@ class HistoryView {
         return hour >= first_hour_ && hour - first_hour_ < std::ssize(hours_);
     }
     void add(std::int64_t hour, const HourRecord& record);
+    /// Records why an hour is missing or incomplete.
+    void add_fault(const std::string& fault);
     /// Call after the last add().
     void finish();
 
@@ -30,6 +32,10 @@ class HistoryView {
     [[nodiscard]] std::string json(std::span<const Site> current) const;
     [[nodiscard]] std::string text(std::span<const Site> current) const;
     [[nodiscard]] const std::vector<SiteEvent>& events() const { return events_; }
+    /// Returns a sentence about the hours that cannot be read, or an empty string.
+    [[nodiscard]] std::string fault_text() const;
+    /// Returns sentences about all that events() lacks, or an empty string.
+    [[nodiscard]] std::string omission_text() const;
 
   private:
     /// One segment of an uptime bar, in seconds.
@@ -57,6 +63,8 @@ class HistoryView {
     std::vector<SiteEvent> events_;
     std::uint64_t omitted_events_ = 0;
     std::size_t unmerged_places_ = 0;
+    std::size_t unreadable_hours_ = 0;
+    std::string first_fault_;
 };
 
 /// Returns the event as a line of `scrimplb events`, with the number 0.

@@ -6,6 +6,7 @@
 
 #include "admin/judgement/typed_domain.h"
 #include "problems/certificate_kinds.h"
+#include "problems/node_kinds.h"
 #include "problems/site_kinds.h"
 #include "text/text_format.h"
 
@@ -80,6 +81,13 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
                       .is_bad = static_cast<bool>(fault),
                       .text = fault ? fault.text() : "All certificate files are in use again.",
                       .code = std::string(fault.code())});
+    const auto lost = std::ranges::find(judgement.problems, &problems::guards_lost,
+                                        [](const auto& each) { return each.problem.kind; });
+    const bool is_lost = lost != judgement.problems.end();
+    alerts.push_back({.key = "lost guards",
+                      .is_bad = is_lost,
+                      .text = is_lost ? lost->problem.text() : "The loss of guards was accepted.",
+                      .code = is_lost ? std::string(lost->problem.code()) : ""});
     return alerts;
 }
 

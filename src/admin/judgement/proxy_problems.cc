@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "problems/container_fixes.h"
+#include "problems/node_kinds.h"
 #include "problems/proxy_kinds.h"
 #include "proxy/rollout/port_in_use.h"
 
@@ -168,6 +169,19 @@ std::vector<Problem> rollout_problems(const std::string& proxy, const RolloutSta
         found.push_back(pinned_problem(proxy, rollout.balancer, rollout.pinned));
     }
     return found;
+}
+
+Problem lost_guards_problem(const std::vector<std::string>& closed, bool is_holding) {
+    const std::string effect =
+        is_holding
+            ? "The proxy keeps its configuration, and no change is applied."
+            : fmt::format("Sites that would be less protected than before reject all clients{}.",
+                          closed.empty() ? "" : ": " + shortened_list(closed));
+    return {
+        &problems::guards_lost, "",
+        "The balancer's record of guards was damaged or deleted. " + effect,
+        "Check the guards with `scrimplb set SITE` on a backend. To serve them as they are, run "
+        "`scrimplb config unpin` on the balancer."};
 }
 
 }  // namespace scrimp::admin

@@ -36,4 +36,8 @@ namespace scrimp::admin {
 [[nodiscard]] std::vector<Problem> rollout_problems(const std::string& proxy,
                                                     const RolloutStatus& rollout);
 
+/// `closed` has the sites that reject all clients because of the loss. With `is_holding`, the proxy
+/// keeps its whole configuration instead.
+[[nodiscard]] Problem lost_guards_problem(const std::vector<std::string>& closed, bool is_holding);
+
 }  // namespace scrimp::admin

@@ -5,11 +5,13 @@
 
 namespace scrimp::admin {
 
-void Baseline::restore(Instant now, std::string_view text) {
+Result<void> Baseline::restore(Instant now, std::string_view text) {
     const Json stored = parse_json(text, {.bytes_max = text.size()}).value_or(Json());
+    if (count_at(stored, "version") != 1) return fail("its format is not known");
     for (const auto& [key, detail] : value_at(stored, "passed").items()) {
         if (detail.is_string()) entries_[key] = {detail.get<std::string>(), now};
     }
+    return {};
 }
 
 std::string Baseline::text() const {

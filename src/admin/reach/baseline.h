@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/result.h"
 #include "base/time.h"
 
 namespace scrimp::admin {
@@ -13,7 +14,7 @@ namespace scrimp::admin {
 class Baseline {
   public:
     /// Ignores a text that is malformed.
-    void restore(Instant now, std::string_view text);
+    Result<void> restore(Instant now, std::string_view text);
     [[nodiscard]] std::string text() const;
 
     /// Records a result. A failure only keeps an earlier success from expiring.

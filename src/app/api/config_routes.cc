@@ -7,7 +7,8 @@
 
 #include "admin/http/http.h"
 #include "admin/views/lists.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/deliveries.h"
+#include "app/balancer/generations.h"
 #include "app/config/fields.h"
 #include "proxy/engines.h"
 #include "runtime/loop/timer.h"
@@ -26,11 +27,11 @@ std::string given(const admin::Request& request, const std::string& name) {
     return found == request.query.end() ? "" : found->second;
 }
 
-admin::GenerationsView generations_view(const Balancer& balancer) {
+admin::GenerationsView generations_view(const Generations& generations) {
     admin::GenerationsView view{.now = runtime::unix_seconds()};
-    const std::string served = balancer.rollout().generation;
-    const std::string& pinned = balancer.history().pinned();
-    for (const Generation& generation : balancer.history().generations()) {
+    const std::string served = generations.served();
+    const std::string& pinned = generations.history().pinned();
+    for (const Generation& generation : generations.history().generations()) {
         view.generations.push_back({.name = generation.name,
                                     .at = generation.at,
                                     .revision = generation.revision,
@@ -42,20 +43,20 @@ admin::GenerationsView generations_view(const Balancer& balancer) {
     return view;
 }
 
-admin::Response history_page(const Balancer& balancer, const admin::Request& request) {
+admin::Response history_page(const Generations& generations, const admin::Request& request) {
     const Result<admin::Format> format = admin::format_of(request);
     if (!format) return admin::problem(400, format.error().message);
-    const admin::GenerationsView view = generations_view(balancer);
+    const admin::GenerationsView view = generations_view(generations);
     if (*format == admin::Format::Json) return {.body = admin::generations_json(view)};
     return text_or_problem(admin::generations_text(view));
 }
 
 /// The text, without secrets if the request has `redacted`.
-admin::Response proxy_text(const Balancer& balancer, const admin::Request& request,
+admin::Response proxy_text(const Generations& generations, const admin::Request& request,
                            const Result<std::string>& text) {
     if (!text || given(request, "redacted") != "true") return text_or_problem(text);
     // Fails if the operator has a template, whose secrets nobody knows.
-    if (const auto known = balancer.render_without_secrets(); !known) {
+    if (const auto known = generations.render_without_secrets(); !known) {
         return admin::problem(409, known.error().message);
     }
     return text_or_problem(proxy::without_secrets(*text));
@@ -64,22 +65,22 @@ admin::Response proxy_text(const Balancer& balancer, const admin::Request& reque
 using Reply = std::shared_ptr<runtime::HttpReply>;
 
 /// Sends the text to which `request` led.
-Balancer::Shown sender(const Balancer& balancer, const admin::Request& request,
-                       const Reply& reply) {
-    return [&balancer, request, reply](const Result<std::string>& text) {
-        reply->send(admin::tagged(request, proxy_text(balancer, request, text)));
+Generations::Shown sender(const Generations& generations, const admin::Request& request,
+                          const Reply& reply) {
+    return [&generations, request, reply](const Result<std::string>& text) {
+        reply->send(admin::tagged(request, proxy_text(generations, request, text)));
     };
 }
 
 /// Compares `from` with `to`. The default of `from` is the generation that is served. While the
 /// proxy takes a new one, it is not known which it serves; then the latest one recorded is used.
 /// The default of `to` is what would be rendered now.
-void send_diff(Balancer& balancer, const admin::Request& request, const Reply& reply) {
+void send_diff(Generations& generations, const admin::Request& request, const Reply& reply) {
     std::string from = given(request, "from");
-    if (from.empty()) from = balancer.rollout().generation;
-    const std::vector<Generation>& kept = balancer.history().generations();
+    if (from.empty()) from = generations.served();
+    const std::vector<Generation>& kept = generations.history().generations();
     if (from.empty() && !kept.empty()) from = kept.front().name;
-    balancer.show_difference(from, given(request, "to"), sender(balancer, request, reply));
+    generations.show_difference(from, given(request, "to"), sender(generations, request, reply));
 }
 
 struct RollbackRequest {
@@ -103,8 +104,8 @@ Result<RollbackRequest> read_rollback(const std::string& body) {
     return wish;
 }
 
-void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::Request& request,
-               const Reply& reply) {
+void roll_back(boost::asio::io_context& loop, Generations& generations, Deliveries& deliveries,
+               const admin::Request& request, const Reply& reply) {
     const auto wish = read_rollback(request.body);
     if (!wish) return reply->send(admin::problem(400, wish.error().message));
     const auto access = std::make_shared<std::vector<std::string>>();
@@ -112,9 +113,9 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
         *access = lines;
         return !is_dry_run;
     };
-    balancer.pin(
+    generations.pin(
         wish->generation, wish->drop_guards,
-        [&loop, &balancer, reply, access, asked = *wish](const Result<Generation>& pinned) {
+        [&loop, &deliveries, reply, access, asked = *wish](const Result<Generation>& pinned) {
             if (!pinned && !asked.is_dry_run)
                 return reply->send(admin::problem(409, pinned.error().message));
             AdminProgress progress(reply);
@@ -129,7 +130,7 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
             const std::string generation = "generation " + pinned->name;
             await_delivery(
                 loop, progress,
-                {.parts = {balancer.watch_pin(pinned->name)},
+                {.parts = {deliveries.watch_pin(pinned->name)},
                  .done = generation + " is pinned",
                  .success = [generation] { return generation + " is served and pinned"; },
                  .says_kept = false});
@@ -137,56 +138,57 @@ void roll_back(boost::asio::io_context& loop, Balancer& balancer, const admin::R
         reviewed);
 }
 
-void unpin(boost::asio::io_context& loop, Balancer& balancer, const Reply& reply) {
-    balancer.unpin([&loop, &balancer, reply](const Result<void>& unpinned) {
+void unpin(boost::asio::io_context& loop, Generations& generations, Deliveries& deliveries,
+           const Reply& reply) {
+    generations.unpin([&loop, &deliveries, reply](const Result<void>& unpinned) {
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
         await_delivery(loop, AdminProgress(reply),
-                       {.parts = {balancer.watch()}, .done = "unpinned", .success = [] {
-                            return "unpinned: the latest configuration is applied";
-                        }});
+                       {.parts = {deliveries.watch(), deliveries.watch_storage()},
+                        .done = "unpinned",
+                        .success = [] { return "unpinned: the latest configuration is applied"; }});
     });
 }
 
 }  // namespace
 
-void add_config_pages(HttpRouter& router, Balancer* balancer) {
+void add_config_pages(HttpRouter& router, Generations* generations, Deliveries* deliveries) {
     const auto wrong_role = [] {
         return admin::problem(404, "this node is a backend; it configures no proxy",
                               admin::reason::wrong_role);
     };
     const auto get = [&](const char* path, auto page) {
-        router.get(path, [balancer, page, wrong_role](const admin::Request& request) {
-            return balancer == nullptr ? wrong_role() : page(*balancer, request);
+        router.get(path, [generations, page, wrong_role](const admin::Request& request) {
+            return generations == nullptr ? wrong_role() : page(*generations, request);
         });
     };
     // Texts are read from the disk, which may take its time.
     const auto get_text = [&](const char* path, auto send) {
-        router.get_later(
-            path, [balancer, send, wrong_role](const admin::Request& request, const Reply& reply) {
-                balancer == nullptr ? reply->send(wrong_role()) : send(*balancer, request, reply);
-            });
+        router.get_later(path, [generations, send, wrong_role](const admin::Request& request,
+                                                               const Reply& reply) {
+            generations == nullptr ? reply->send(wrong_role()) : send(*generations, request, reply);
+        });
     };
     get("/v1/config/history", history_page);
     get_text("/v1/config/diff", send_diff);
     get_text("/v1/config/render",
-             [](Balancer& asked, const admin::Request& request, const Reply& reply) {
+             [](Generations& asked, const admin::Request& request, const Reply& reply) {
                  asked.show(given(request, "generation"), sender(asked, request, reply));
              });
-    get("/v1/config/redacted", [](const Balancer& asked, const admin::Request&) {
+    get("/v1/config/redacted", [](const Generations& asked, const admin::Request&) {
         return text_or_problem(asked.render_without_secrets());
     });
-    if (balancer == nullptr) return;
+    if (generations == nullptr) return;
     const std::string history = "/v1/config/history";
     router.post(
         "/v1/config/rollback",
-        [&loop = router.loop(), balancer](const auto& request, const auto& reply) {
-            roll_back(loop, *balancer, request, reply);
+        [&loop = router.loop(), generations, deliveries](const auto& request, const auto& reply) {
+            roll_back(loop, *generations, *deliveries, request, reply);
         },
         history);
     router.post(
         "/v1/config/unpin",
-        [&loop = router.loop(), balancer](const auto&, const auto& reply) {
-            unpin(loop, *balancer, reply);
+        [&loop = router.loop(), generations, deliveries](const auto&, const auto& reply) {
+            unpin(loop, *generations, *deliveries, reply);
         },
         history);
 }

@@ -22,10 +22,10 @@ constexpr const char* connections_topic = "connections";
 /// The response must arrive within runtime::call_longest.
 constexpr Duration new_port_probe_timeout = std::chrono::milliseconds{1200};
 
-void count_connections_of(const Balancer& balancer, bool is_http, plan::ConnectionsReport& report) {
+void count_connections_of(const ProxyDriver& proxy, bool is_http, plan::ConnectionsReport& report) {
     for (plan::EndpointUse& use : report.endpoints) {
         const auto count = parse_endpoint(use.endpoint).and_then([&](const Endpoint& to) {
-            return balancer.connections_to(to);
+            return proxy.connections_to(to);
         });
         if (count) use.connections = count->all;
         if (count && is_http) use.long_lived = count->long_lived;
@@ -33,7 +33,7 @@ void count_connections_of(const Balancer& balancer, bool is_http, plan::Connecti
     }
 }
 
-void respond_with_connections(boost::asio::io_context& loop, const Balancer& balancer,
+void respond_with_connections(boost::asio::io_context& loop, Balancer& balancer,
                               const std::string& member, const plan::ConnectionsRequest& request,
                               bool has_old_workers, const runtime::PeerCalls::Reply& reply) {
     const std::vector<service::UpstreamStatus> statuses = balancer.registry().statuses();
@@ -42,7 +42,7 @@ void respond_with_connections(boost::asio::io_context& loop, const Balancer& bal
         std::ranges::any_of(balancer.registry().applications_of(member), [&](const auto& each) {
             return has_requests(each) && equal_but_for_case(each.name.text(), request.application);
         });
-    count_connections_of(balancer, is_http, report);
+    count_connections_of(balancer.proxy(), is_http, report);
     report.has_old_workers = has_old_workers;
     const std::optional<Endpoint> probed = plan::probed_endpoint(statuses, member, request);
     if (!probed) return reply(struct_json(std::move(report)));

@@ -11,7 +11,7 @@
 #include "app/api/offline_driver.h"
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/deliveries.h"
 #include "base/strings.h"
 #include "runtime/host/idn.h"
 #include "service/input/site.h"
@@ -77,19 +77,23 @@ std::string subject_to_release(std::string_view typed) {
     return site->domains.front() + port + (is_url ? site->prefix().value_or("") : site->path);
 }
 
-std::string absence_text(const Balancer& balancer, const service::MaintenanceTarget& whom) {
-    const std::string rest = applications_left_without_backend(balancer.registry(), whom);
+std::string absence_text(const service::Registry& registry,
+                         const service::MaintenanceTarget& whom) {
+    const std::string rest = applications_left_without_backend(registry, whom);
     return whom.member_name + " gets no new requests from this load balancer" +
            (whom.application.empty() ? "" : " for " + whom.application) +
            (rest.empty() ? "" : "; " + rest);
 }
 
 /// Passes the maintenance on to the other balancers, if it is for all.
-AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
-                                 const MaintenanceRequest& wish, const std::string& said) {
-    AwaitedChange change{.parts = {balancer.watch()}, .done = said};
+AwaitedChange spread_maintenance(RegistryDriver& routes, Deliveries& deliveries,
+                                 RecordsDriver& records, const MaintenanceRequest& wish,
+                                 const std::string& said) {
+    AwaitedChange change{.parts = {deliveries.watch()}, .done = said};
     if (wish.on)
-        change.success = [&balancer, whom = wish.whom] { return absence_text(balancer, whom); };
+        change.success = [&routes, whom = wish.whom] {
+            return absence_text(routes.registry(), whom);
+        };
     if (!wish.is_for_all) return change;
     records.decide({service::Decision::Kind::Maintenance, wish.whom, wish.on,
                     printable(wish.reason, service::maintenance_words_max)});
@@ -101,9 +105,10 @@ AwaitedChange spread_maintenance(Balancer& balancer, RecordsDriver& records,
 
 }  // namespace
 
-void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records) {
+void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliveries,
+                 RecordsDriver& records) {
     const auto unconfirmed = std::make_shared<std::set<std::string>>();
-    const auto answer = [&loop = router.loop(), &balancer, &records, unconfirmed](
+    const auto answer = [&loop = router.loop(), &routes, &deliveries, &records, unconfirmed](
                             const admin::Request& request, const auto& reply) {
         std::string subject;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
@@ -113,9 +118,9 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
         AdminProgress progress(reply);
-        const Result<std::string> said = balancer.release(subject, unconfirmed->contains(subject));
+        const Result<std::string> said = routes.release(subject, unconfirmed->contains(subject));
         if (!said) return progress.finish(false, said.error().message);
-        AwaitedChange change{.parts = {balancer.watch(), balancer.watch_storage(),
+        AwaitedChange change{.parts = {deliveries.watch(), deliveries.watch_storage(),
                                        records.spread(subject, service::Delivery::State::Served)},
                              .done = *said};
         track_until_success(unconfirmed, subject, change);
@@ -124,24 +129,25 @@ void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records)
     router.post("/v1/release", answer, "/v1/routes");
 }
 
-HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& balancer,
-                                       RecordsDriver& records, const OfflineDriver& offline) {
+HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, RegistryDriver& routes,
+                                       Deliveries& deliveries, RecordsDriver& records,
+                                       const OfflineDriver& offline) {
     const auto ended = std::make_shared<std::set<service::MaintenanceTarget>>();
-    return [&loop, &balancer, &records, &offline, ended](const admin::Request& request,
-                                                         const auto& reply) {
+    return [&loop, &routes, &deliveries, &records, &offline, ended](const admin::Request& request,
+                                                                    const auto& reply) {
         const Result<MaintenanceRequest> wish =
-            read_maintenance_request(request.body, balancer.registry());
+            read_maintenance_request(request.body, routes.registry());
         if (!wish) return reply->send(admin::problem(400, wish.error().message));
         const service::MaintenanceTarget& whom = wish->whom;
         const bool is_named = whom.application.empty() || service::Name::parse(whom.application);
-        if (!wish->on && balancer.maintenance().all().contains(whom)) ended->insert(whom);
+        if (!wish->on && routes.maintenance().all().contains(whom)) ended->insert(whom);
         const bool is_known =
             wish->on ? is_named && offline.has(whom.member_name)
                      : ended->contains(whom) ||
                            (wish->is_for_all && records.has_maintenance_of(whom.member_name));
-        balancer.set_maintenance(
+        routes.set_maintenance(
             wish->on, whom, wish->reason, is_known,
-            [&loop, &balancer, &records, ended, progress = AdminProgress(reply),
+            [&loop, &routes, &deliveries, &records, ended, progress = AdminProgress(reply),
              wish = *wish](const Result<std::string>& said) mutable {
                 if (!said) return progress.finish(false, said.error().message);
                 if (wish.on) progress.report(*said);
@@ -151,7 +157,7 @@ HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, Balancer& 
                         "maintenance is still on at other balancers; use --all-balancers to end it "
                         "everywhere");
                 }
-                AwaitedChange change = spread_maintenance(balancer, records, wish, *said);
+                AwaitedChange change = spread_maintenance(routes, deliveries, records, wish, *said);
                 if (!wish.on) track_until_success(ended, wish.whom, change);
                 await_delivery(loop, progress, std::move(change));
             });

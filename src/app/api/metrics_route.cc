@@ -15,11 +15,11 @@
 namespace scrimp::app {
 namespace {
 
-admin::BalancerCounts counts_of(const Balancer& balancer, const Publisher* publisher) {
-    const proxy::RolloutView rollout = balancer.rollout();
+admin::BalancerCounts counts_of(const ProxyDriver& driver, const Publisher* publisher) {
+    const proxy::RolloutView rollout = driver.rollout();
     admin::BalancerCounts counts{.rollouts = rollout.ended,
                                  .patches = rollout.patches,
-                                 .rolled_out_at = balancer.rolled_out_at()};
+                                 .rolled_out_at = driver.rolled_out_at()};
     if (publisher != nullptr) counts.published_at = publisher->published_at();
     return counts;
 }
@@ -65,7 +65,7 @@ void add_metrics_page(HttpRouter& router, AdminSources sources) {
         if (sources.backend != nullptr) view.checks = sources.backend->check_counts();
         if (sources.balancer != nullptr) {
             view.routes = std::move(routes);
-            view.balancer = counts_of(*sources.balancer, sources.publisher);
+            view.balancer = counts_of(sources.balancer->proxy(), sources.publisher);
         }
         return admin::Response{.content_type = std::string(admin::exposition_type),
                                .body = admin::metrics_text(view)};

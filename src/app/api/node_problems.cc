@@ -13,7 +13,7 @@
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/engines.h"
-#include "app/state/damaged_files.h"
+#include "app/state/state_directory.h"
 #include "plan/sites/shared_options.h"
 #include "problems/node_kinds.h"
 #include "problems/proxy_kinds.h"
@@ -155,29 +155,30 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
     return all;
 }
 
-bool is_proxy_down(const Balancer& balancer, const Config& config) {
+bool is_proxy_down(const ProxyDriver& proxy, const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     const bool is_unmanaged =
-        given.reload_command && given.reload_command->empty() && !balancer.proxy_name().empty();
-    if (!is_unmanaged) return balancer.is_proxy_silent();
+        given.reload_command && given.reload_command->empty() && !proxy.name().empty();
+    if (!is_unmanaged) return proxy.is_silent();
     const auto is_open = [](std::uint16_t port) {
         return is_listened_on({port}) || is_listened_on({port, true});
     };
     return !is_open(given.render.http_port) && !is_open(given.render.https_port);
 }
 
-std::optional<Problem> proxy_failure(const Balancer& balancer, const Config& config) {
+std::optional<Problem> proxy_failure(Balancer& balancer, const Config& config) {
+    const ProxyDriver& proxy = balancer.proxy();
     const std::uint16_t port = config.load_balancer_config.render.http_port;
-    const std::string program = balancer.is_proxy_silent() ? proxy_program(config) : "";
+    const std::string program = proxy.is_silent() ? proxy_program(config) : "";
     if (program.empty() || !find_local_processes(program).empty() ||
         !(is_listened_on({port}) || is_listened_on({port, true})))
-        return balancer.reached_limit();
+        return balancer.connection_limit().reached_by_proxy();
     return Problem{&problems::proxy_replaced, "",
                    fmt::format("{} is not running, and another program listens on port {}.",
-                               balancer.proxy_name(), port),
+                               proxy.name(), port),
                    fmt::format("Run `scrimplb doctor` to identify that program. Stop it, then run "
                                "`systemctl restart {}`.",
-                               balancer.proxy_name())};
+                               proxy.name())};
 }
 
 std::string gossip_note(const Config& config, const std::string& address) {

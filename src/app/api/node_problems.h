@@ -17,7 +17,7 @@ namespace scrimp::app {
 
 /// Returns the cause if the proxy fails because of a limit, or because another program has its
 /// port.
-[[nodiscard]] std::optional<Problem> proxy_failure(const Balancer& balancer, const Config& config);
+[[nodiscard]] std::optional<Problem> proxy_failure(Balancer& balancer, const Config& config);
 
 /// Returns the text of StatusView::gossip: that a balancer at `address` rejects nodes in public
 /// networks, because gossip is not encrypted. That is a safe state, so it is not a problem.
@@ -25,6 +25,6 @@ namespace scrimp::app {
 
 /// Returns true if visitors cannot reach the proxy. A proxy that the node does not reload is not
 /// pinged, but something must still listen on one of its ports.
-[[nodiscard]] bool is_proxy_down(const Balancer& balancer, const Config& config);
+[[nodiscard]] bool is_proxy_down(const ProxyDriver& proxy, const Config& config);
 
 }  // namespace scrimp::app

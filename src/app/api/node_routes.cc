@@ -106,7 +106,7 @@ void forget(const NodeActions& acts, const std::string& name, const std::string&
                                    acts.records.spread("", service::Delivery::State::Served)},
                          .done = name + " is forgotten"};
     change.success = [success] { return success; };
-    if (acts.balancer != nullptr) change.parts.push_back(acts.balancer->watch());
+    if (acts.deliveries != nullptr) change.parts.push_back(acts.deliveries->watch());
     await_delivery(acts.loop, *progress, std::move(change));
 }
 
@@ -183,7 +183,7 @@ std::optional<service::TunnelPeer> find_revoked(const service::TunnelPeers& peer
 }
 
 Result<service::TunnelPeer> peer_to_revoke(const NodeActions& acts, const std::string& typed) {
-    if (acts.tunnel == nullptr || acts.balancer == nullptr) {
+    if (acts.tunnel == nullptr || acts.deliveries == nullptr) {
         return fail(
             "this command must be run on a balancer that has a tunnel. To remove a machine that "
             "does not use the tunnel, run `scrimplb leave` on that machine");
@@ -257,11 +257,11 @@ void revoke(const NodeActions& acts, const admin::Request& request, const Reply&
 /// those that its reports ask.
 AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, std::string done,
                          bool is_dry_run = false) {
-    return {
-        .parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope), is_dry_run)
-                                           : acts.balancer->watch()},
-        .done = std::move(done),
-        .timeout = acts.balancer != nullptr ? rollout_watched_longest : balancers_awaited_longest};
+    return {.parts = {acts.refusals != nullptr ? acts.refusals->watch(std::move(scope), is_dry_run)
+                                               : acts.deliveries->watch()},
+            .done = std::move(done),
+            .timeout =
+                acts.deliveries != nullptr ? rollout_watched_longest : balancers_awaited_longest};
 }
 
 /// Access rules of a balancer or of other backends may apply instead of ours.

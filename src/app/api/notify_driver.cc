@@ -61,7 +61,7 @@ void NotifyDriver::check(Instant now) {
     const auto rank = static_cast<std::size_t>(std::distance(all.begin(), all.find(calls_.self())));
     std::vector<admin::Alert> alerts = sources_.balancer->openings().alerts();
     std::ranges::move(admin::alerts_of(status.now, status.judged, status.certificates,
-                                       sources_.balancer->certificate_faults()),
+                                       sources_.balancer->proxy().certificates().problems()),
                       std::back_inserter(alerts));
     std::ranges::move(balancer_alerts(now), std::back_inserter(alerts));
     const std::vector<admin::Alert> due = notifier_.update(now, alerts, rank);

@@ -42,14 +42,14 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
       }) {
     sync_.restore(runtime::unix_seconds(), remembered);
     apply_decisions();
-    parts_.calls.serve(records_topic, [this](const auto& from, const Json& request,
-                                             const auto& reply) {
-        if (!parts_.calls.members().contains(from)) return;
-        reply(sync_.records_for(
-            from, parts_.balancer == nullptr ? nullptr : &parts_.balancer->registry(), request));
-        sync_.handle_request(from);
-        run_actions();
-    });
+    parts_.calls.serve(
+        records_topic, [this](const auto& from, const Json& request, const auto& reply) {
+            if (!parts_.calls.members().contains(from)) return;
+            reply(sync_.records_for(
+                from, parts_.routes == nullptr ? nullptr : &parts_.routes->registry(), request));
+            sync_.handle_request(from);
+            run_actions();
+        });
     parts_.calls.serve(news_topic, [this](const auto& from, const Json& body, const auto& reply) {
         if (const auto number = sync_.handle_news(from)) {
             const auto news = read_struct<service::RecordsNews>(body);
@@ -67,7 +67,7 @@ void RecordsDriver::handle_event(const swim::MemberEvent& event, bool is_new_bal
 }
 
 void RecordsDriver::touch() {
-    sync_.handle_revision(runtime::now(), parts_.balancer->registry().records_revision());
+    sync_.handle_revision(runtime::now(), parts_.routes->registry().records_revision());
     notice_changes();
     timer_.arm(sync_.next_deadline());
 }
@@ -98,7 +98,7 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
 }
 
 const service::OptionChanges& RecordsDriver::changes() const {
-    return sync_.changes(parts_.balancer == nullptr ? nullptr : &parts_.balancer->registry());
+    return sync_.changes(parts_.routes == nullptr ? nullptr : &parts_.routes->registry());
 }
 
 void RecordsDriver::add_changes(std::span<const service::OptionChange> changes) {
@@ -106,7 +106,7 @@ void RecordsDriver::add_changes(std::span<const service::OptionChange> changes) 
     const auto add = [&](service::Registry* registry) {
         sync_.add_changes(runtime::now(), changes, registry);
     };
-    parts_.balancer == nullptr ? add(nullptr) : parts_.balancer->change_registry(add);
+    parts_.routes == nullptr ? add(nullptr) : parts_.routes->change(add);
     notice_changes();
 }
 
@@ -132,7 +132,7 @@ std::vector<Problem> RecordsDriver::differing_balancers() const {
     std::vector<Problem> found;
     for (const auto& [peer, guards] : sync_.peer_guards()) {
         const auto differing = service::differing_guards(
-            service::balancer_guards(parts_.balancer->registry().policy()), guards);
+            service::balancer_guards(parts_.routes->registry().policy()), guards);
         if (differing.empty()) continue;
         found.push_back({&problems::balancers_differ, peer,
                          fmt::format("This balancer and {} have different guards: {}.", peer,
@@ -157,7 +157,7 @@ void RecordsDriver::run(const service::FetchRecords& fetch) {
             const auto take = [&](service::Registry* registry) {
                 sync_.handle_answer(runtime::now(), runtime::unix_seconds(), fetch, body, registry);
             };
-            parts_.balancer == nullptr ? take(nullptr) : parts_.balancer->change_registry(take);
+            parts_.routes == nullptr ? take(nullptr) : parts_.routes->change(take);
             run_actions();
         });
 }
@@ -179,19 +179,19 @@ void RecordsDriver::run(const service::FetchEnded& end) {
             sender.reply(struct_json(service::NewsAnswer{refused, delivery}));
         }
     };
-    parts_.balancer == nullptr ? answer({}) : parts_.balancer->when_settled(answer);
+    parts_.routes == nullptr ? answer({}) : parts_.deliveries->when_settled(answer);
 }
 
 void RecordsDriver::run(const service::DecisionsChanged& change) {
     for (const service::Decision& each : change.relayed_maintenance) {
-        parts_.balancer->take_maintenance(each);
+        parts_.routes->take_maintenance(each);
     }
     parts_.file.save(sync_.decisions().all());
     apply_decisions();
 }
 
 void RecordsDriver::apply_decisions() {
-    if (parts_.balancer != nullptr) parts_.balancer->set_forgotten(sync_.forgotten());
+    if (parts_.routes != nullptr) parts_.routes->set_forgotten(sync_.forgotten());
     parts_.offline.set_gone(sync_.gone());
 }
 

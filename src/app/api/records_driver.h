@@ -9,7 +9,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/api/offline_driver.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/deliveries.h"
 #include "app/state/state_files.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
@@ -25,7 +25,8 @@ class RecordsDriver {
     struct Parts {
         runtime::PeerCalls& calls;
         const service::BalancerList& balancers;
-        Balancer* balancer;  ///< Null on a backend.
+        RegistryDriver* routes;  ///< Null on a backend, like the next.
+        Deliveries* deliveries;
         OfflineDriver& offline;
         DecisionsFile& file;
     };

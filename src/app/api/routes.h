@@ -27,7 +27,9 @@ namespace scrimp::app {
 
 class AcmeDriver;
 class Backend;
-class Balancer;
+class Deliveries;
+class Generations;
+class RegistryDriver;
 class DeploymentDriver;
 class OfflineDriver;
 class RecordsDriver;
@@ -60,9 +62,9 @@ void add_challenge_pages(HttpRouter& router, AcmeDriver& acme);
 // /v1/config/diff, /v1/config/render and /v1/config/redacted, POST /v1/config/rollback and
 // /v1/config/unpin.
 
-/// `balancer` is null on a backend, where these routes answer 404. The loop must not run on after
-/// the balancer is destroyed.
-void add_config_pages(HttpRouter& router, Balancer* balancer);
+/// The parts of the balancer are null on a backend, where these routes answer 404. The loop must
+/// not run on after they are destroyed.
+void add_config_pages(HttpRouter& router, Generations* generations, Deliveries* deliveries);
 
 // node_routes.cc: GET and POST /v1/name; POST /v1/leave, /v1/join, /v1/force-leave, /v1/revoke,
 // /v1/reload and /v1/served, on any node.
@@ -86,7 +88,7 @@ struct NodeActions {
     std::function<bool(const std::string& name)> misses;
     RecordsDriver& records;
     /// Null on a backend.
-    Balancer* balancer;
+    Deliveries* deliveries;
     /// Null if this node has no applications.
     BalancerReports* refusals;
     /// Null if this node has none.
@@ -121,9 +123,11 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
 // POST /v1/release forgets the sites of `application`, a name or a domain, whose backends are gone.
 
 [[nodiscard]] HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop,
-                                                     Balancer& balancer, RecordsDriver& records,
+                                                     RegistryDriver& routes, Deliveries& deliveries,
+                                                     RecordsDriver& records,
                                                      const OfflineDriver& offline);
-void add_release(HttpRouter& router, Balancer& balancer, RecordsDriver& records);
+void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliveries,
+                 RecordsDriver& records);
 
 // subcommand_routes.cc runs subcommands of scrimplb that block for seconds, because they ask remote
 // stores or local programs. Each runs in its own process with the node's configuration file.

@@ -67,13 +67,13 @@ std::string own_digest(const ClusterSession* session, const std::string& self) {
 }
 
 /// Whether the proxy serves a table with the announcement that has this digest.
-bool is_current(const Balancer& balancer, const std::string& member, const std::string& self,
+bool is_current(Balancer& balancer, const std::string& member, const std::string& self,
                 const std::string& hex) {
     const service::ListDigest digest = service::parse_digest(hex).value_or(service::ListDigest());
     const service::Registry& registry = balancer.registry();
     const auto revision =
         member == self ? registry.settled_revision() : registry.revision_with(member, digest);
-    return balancer.delivery(revision).is_served();
+    return balancer.deliveries().delivery(revision).is_served();
 }
 
 /// Connects to the upstream, and then sends the report with the result.
@@ -101,12 +101,12 @@ void reply_after_probe(boost::asio::io_context& loop, const AdminSources& node,
 void answer_site(boost::asio::io_context& loop, const AdminSources& node, const std::string& from,
                  const admin::SiteQuestion& asked, const runtime::PeerCalls::Reply& reply) {
     const Config& config = node.live.config();
-    const Balancer& balancer = *node.balancer;
+    Balancer& balancer = *node.balancer;
     const service::Registry& registry = balancer.registry();
     const std::vector<service::UpstreamStatus> statuses = registry.statuses();
     const admin::SiteRoutes routes =
         admin::site_routes(asked, from, statuses, registry.vacant_sites(),
-                           {balancer.served_table(), balancer.has_configuration()});
+                           {balancer.proxy().served_table(), balancer.proxy().has_configuration()});
     const auto plain =
         service::plain_ports(registry.table(), config.load_balancer_config.render.http_port);
     admin::SiteReport site{.tls = !plain.contains(asked.listen_port),
@@ -127,7 +127,8 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         if (const auto* const foreign = registry.foreign_site(*domain, asked.listen_port))
             site.foreign_file = foreign->file;
         site.overruled = service::overruled_options(statuses, from, *domain, asked.listen_port,
-                                                    registry.superseded(from));
+                                                    registry.superseded(from),
+                                                    !registry.weakened_sites().empty());
     }
     if (routes.probed == nullptr) return reply(struct_json(site));
     reply_after_probe(loop, node, *routes.probed, site, reply);
@@ -144,7 +145,7 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             if (!asked) return;
             const auto answer = [=, &loop] { answer_site(loop, sources, from, *asked, reply); };
             // The domain may be about to be served. A probe has no time for that.
-            asked->probe == 0 ? sources.balancer->foreign_sites().read(answer) : answer();
+            asked->probe == 0 ? sources.balancer->proxy().foreign_sites().read(answer) : answer();
         });
     }
     router.get_later("/v1/site", [&balancers, &calls, sources](const admin::Request& request,

@@ -103,7 +103,7 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
     for (const admin::OfflineRow& machine : sources.offline()) view.offline.push_back(machine.name);
     std::vector<admin::FaultRow> faults;
     if (sources.balancer != nullptr) {
-        faults = admin::backend_faults(sources.balancer->rollout().left_out,
+        faults = admin::backend_faults(sources.balancer->proxy().rollout().left_out,
                                        sources.balancer->registry().statuses(),
                                        tunnel_network(sources.live.config()));
     } else if (sources.refusals != nullptr) {

@@ -65,6 +65,14 @@ TEST_F(AdminToken, is_the_same_whatever_editor_saved_it) {
     }
 }
 
+TEST_F(AdminToken, is_refused_if_it_is_cut_off) {
+    const std::string half(32, 'a');
+    put(half, 0600);
+    EXPECT_NE(refusal().find("cut off"), std::string::npos) << refusal();
+    put(half + "\n", 0600);
+    EXPECT_EQ(refusal(), "accepted");
+}
+
 TEST_F(AdminToken, is_refused_where_others_may_use_it) {
     for (const mode_t mode : {0644U, 0604U, 0660U, 0602U}) {
         put("correct-horse-battery\n", mode);

@@ -165,7 +165,9 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
 }  // namespace
 
 void add_pages(HttpRouter& router, AdminSources given) {
-    add_config_pages(router, given.balancer);
+    given.balancer == nullptr
+        ? add_config_pages(router, nullptr, nullptr)
+        : add_config_pages(router, &given.balancer->generations(), &given.balancer->deliveries());
     router.get("/", [](const admin::Request&) { return admin::dashboard_page(); });
     router.get("/troubleshooting",
                [](const admin::Request&) { return admin::troubleshooting_page(); });

@@ -7,12 +7,10 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "admin/judgement/offline.h"
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
 #include "admin/views/site_routes.h"
@@ -29,8 +27,6 @@
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/routing/login_services.h"
-#include "service/routing/places.h"
-#include "service/routing/route_index.h"
 #include "service/routing/snapshot.h"
 #include "text/dates.h"
 #include "text/text_format.h"
@@ -128,7 +124,7 @@ void add_certificates(admin::RouteRow& route, const AdminSources& sources) {
         const auto domain = service::Domain::parse(text);
         if (!domain) continue;
         if (!route.certificate_fault) {
-            route.certificate_fault = sources.balancer->certificate_fault(*domain);
+            route.certificate_fault = sources.balancer->proxy().certificates().problem_for(*domain);
         }
         const admin::SiteCertificate site = sources.certificates->of(*domain);
         if (!route.certificate_gap) route.certificate_gap = site.problem;
@@ -184,17 +180,6 @@ admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) 
     return status;
 }
 
-std::vector<std::string> guard_names(const service::Application& application) {
-    const std::vector<std::string_view> keys = service::guards_of(*application.options);
-    std::vector<std::string> names(keys.begin(), keys.end());
-    for (const service::Options& path : *application.path_options) {
-        for (const std::string_view key : service::missing_guards(*application.options, path)) {
-            names.push_back(fmt::format("{} at {}", key, path.paths.front()));
-        }
-    }
-    return names;
-}
-
 admin::OwnApplication own_row(const service::Application& application,
                               const service::CheckStatus& checkup, const Weights& weights) {
     admin::OwnApplication row{.name = application.name.text(),
@@ -207,7 +192,7 @@ admin::OwnApplication own_row(const service::Application& application,
                               .hindrance = checkup.hindrance,
                               .weight = application.weight,
                               .configured_weight = application.weight,
-                              .guards = guard_names(application),
+                              .guards = admin::guard_names(application),
                               .device = admin::device_of(application),
                               .is_standby = service::is_standby(application),
                               .paths = application.options->paths};
@@ -227,96 +212,6 @@ MemberReadings::Reading read_member_profile(const swim::Profile& profile) {
     if (!announced) return {};
     return {announced->role,
             announced->rest ? announced->rest->count : announced->applications.size()};
-}
-
-using NameOnPort = std::pair<std::string, std::uint16_t>;  ///< Identifies an application.
-
-NameOnPort name_on_port(const service::Application& application) {
-    return {application.name.text(), application.listen_port};
-}
-
-/// The table as the proxy has it, without the applications that it did not accept.
-service::RoutingTable served_table(const Balancer& balancer,
-                                   const std::vector<proxy::LeftOut>& left_out) {
-    service::RoutingTable table = balancer.registry().table();
-    const auto is_out = [&left_out](const service::Route& route) {
-        return std::ranges::any_of(left_out, [&route](const proxy::LeftOut& each) {
-            return NameOnPort(each.application, each.listen_port) ==
-                   name_on_port(route.application);
-        });
-    };
-    std::vector<const service::Route*> out;
-    for (const service::Route& route : table.routes) {
-        if (is_out(route)) out.push_back(&route);
-    }
-    table.closed = service::closed_with(std::move(table.closed), out);
-    std::erase_if(table.routes, is_out);
-    return table;
-}
-
-/// Describes an application that is still announced.
-void describe_announced(admin::ClosedRow& row, const admin::RouteRow& route) {
-    bool any_healthy = false;
-    for (const admin::UpstreamRow& upstream : route.upstreams) {
-        any_healthy = any_healthy || upstream.state == service::Availability::Healthy;
-        row.since = std::max(row.since, upstream.since);
-    }
-    row.why = any_healthy ? "this balancer does not route it" : "no backend of it is in service";
-    row.release = any_healthy ? "`scrimplb explain " + row.application + "` says why"
-                              : "it opens when a backend is back in service";
-}
-
-/// Describes an application that no backend announces any more.
-void describe_vacant(admin::ClosedRow& row, const service::SiteRecord& site) {
-    row.why = site.members.empty() ? "it has no backend"
-                                   : "its last backend, " + site.members.back() + ", has gone";
-    row.since = site.since;
-    row.until = site.since + service::site_keep_seconds;
-    row.release =
-        "`scrimplb release " + admin::release_subject(route_row(site.application)) + "` forgets it";
-}
-
-/// The guards that visitors meet. The proxy may lack the latest change.
-class ServedGuards {
-  public:
-    /// `served` is null if it is not known.
-    explicit ServedGuards(const service::RoutingTable* served) {
-        if (served != nullptr) index_.emplace(*served);
-    }
-
-    /// If the proxy routes the site nowhere, the guards that `wanted` has.
-    [[nodiscard]] std::vector<std::string> of(const service::Application& wanted) const {
-        const service::RouteMatcher* const receiver =
-            index_ ? index_->match_below(service::SiteKey::first_of(wanted)) : nullptr;
-        return guard_names(receiver == nullptr || receiver->is_closed() ? wanted
-                                                                        : *receiver->application);
-    }
-
-  private:
-    std::optional<service::RouteIndex> index_;
-};
-
-/// One row for the sites of an application that lost the same backend.
-std::vector<admin::VacantRow> vacant_rows(const service::Registry& registry,
-                                          const ServedGuards& served) {
-    std::map<std::tuple<NameOnPort, std::vector<std::string>, std::string>, admin::VacantRow> rows;
-    if (registry.vacant_sites().empty()) return {};
-    std::map<service::SiteKey, std::vector<std::string>> guards;
-    for (const service::Application& site : registry.guarded_closed())
-        guards[service::SiteKey::first_of(site)] = served.of(site);
-    for (const service::SiteRecord& site : registry.vacant_sites()) {
-        const std::string last = site.members.empty() ? "" : site.members.back();
-        admin::RouteRow route = route_row(site.application);
-        route.guards = guards[service::SiteKey::first_of(site.application)];
-        const auto [row, is_new] =
-            rows.try_emplace({name_on_port(site.application), route.paths, last}, route, last,
-                             site.since, site.maintenance);
-        if (!is_new) row->second.route.domains.push_back(route.domains.front());
-    }
-    std::vector<admin::VacantRow> all;
-    all.reserve(rows.size());
-    for (auto& [key, row] : rows) all.push_back(std::move(row));
-    return all;
 }
 
 /// Balancers know a forwarded application by its port in the tunnel.
@@ -349,39 +244,6 @@ std::vector<MemberReadings::Reading> MemberReadings::of(std::span<const swim::Me
         }
     }
     return readings;
-}
-
-admin::RouteRow route_row(const service::Application& application) {
-    admin::RouteRow row;
-    row.application = application.name.text();
-    row.listen_port = application.listen_port;
-    row.protocol = service::name_of(application.protocol);
-    for (const service::Domain& domain : application.domains) row.domains.push_back(domain.text());
-    if (application.options) row.paths = application.options->paths;
-    return row;
-}
-
-std::vector<admin::RouteRow> served_rows(const service::Registry& registry,
-                                         const std::string& member) {
-    std::vector<admin::RouteRow> rows;
-    const auto applications = registry.applications_of(member);
-    if (applications.empty()) return rows;
-    const std::vector<service::BackendView> backends = registry.backends();
-    for (const service::Application& application :
-         applications.first(std::min(applications.size(), admin::offline_served_max))) {
-        admin::RouteRow& row = rows.emplace_back(route_row(application));
-        for (const service::BackendView& backend : backends) {
-            row.backends_before += static_cast<std::size_t>(std::ranges::count_if(
-                std::ranges::equal_range(backend.applications, application.name, {},
-                                         &service::Application::name),
-                [&](const service::Application& each) {
-                    return service::is_at(each, application.listen_port,
-                                          application.domains.front(),
-                                          service::paths_of(application).front());
-                }));
-        }
-    }
-    return rows;
 }
 
 void FinishedRollout::handle_moved(const proxy::RolloutView& rollout) {
@@ -420,15 +282,16 @@ const service::RoutingTable* NodeViews::routing_table() const {
 
 admin::RoutesView NodeViews::routes() const {
     if (!routes_anything()) return {};
-    const Balancer& balancer = *sources_.balancer;
-    admin::RoutesView view = route_rows(balancer.registry().statuses(), balancer.served_table());
+    Balancer& balancer = *sources_.balancer;
+    admin::RoutesView view =
+        route_rows(balancer.registry().statuses(), balancer.proxy().served_table());
     for (const service::Refusal& refusal : balancer.registry().refusals()) {
         view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason,
                                  refusal.is_served, refusal.kind});
     }
     view.closed =
-        closed_rows(balancer, sources_.settled.applied_to(balancer.rollout()).left_out, view.routes,
-                    sources_.live.config().load_balancer_config.render.http_port);
+        closed_rows(balancer, sources_.settled.applied_to(balancer.proxy().rollout()).left_out,
+                    view.routes, sources_.live.config().load_balancer_config.render.http_port);
     return view;
 }
 
@@ -436,9 +299,9 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
                                         const service::RoutingTable* served) const {
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
-    const ServedGuards guards(served);
-    const admin::RunningProxy running{sources_.balancer->served_table(),
-                                      sources_.balancer->has_configuration()};
+    const admin::ServedGuards guards(served);
+    const admin::RunningProxy running{sources_.balancer->proxy().served_table(),
+                                      sources_.balancer->proxy().has_configuration()};
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
     const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
     std::set<std::string> responsive = responsive_members(sources_.session());
@@ -466,7 +329,7 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
         route.upstreams.push_back(row_of(status, tunnel, responsive));
         route.is_in_proxy = route.is_in_proxy || running.routes(status);
     }
-    view.vacant = vacant_rows(registry, guards);
+    view.vacant = admin::vacant_rows(registry, guards);
     for (admin::VacantRow& row : view.vacant) {
         row.has_backend_left = !row.last_backend.empty() && !responsive.contains(row.last_backend);
     }
@@ -539,15 +402,15 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
     if (sources_.balancer != nullptr) {
         view.gossip = gossip_note(config, view.address);
         view.traffic = traffic_of(routes);
-        view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->rollout()),
-                                  is_proxy_down(*sources_.balancer, config));
+        view.rollout = rollout_of(sources_.settled.applied_to(sources_.balancer->proxy().rollout()),
+                                  is_proxy_down(sources_.balancer->proxy(), config));
         for (const auto* each : sources_.certificates->in_use()) {
             view.certificates.push_back(row_of(*each));
             view.certificates.back().renewal_fault = sources_.certificates->renewal_fault(*each);
         }
         view.waiting_certificates = sources_.certificates->waiting();
         if (sources_.entrance != nullptr) view.entrance = sources_.entrance->rows();
-        for (const auto& [whom, condition] : sources_.balancer->maintenance().all()) {
+        for (const auto& [whom, condition] : sources_.balancer->routes().maintenance().all()) {
             view.withheld.push_back({.application = whom.application,
                                      .state = condition.state,
                                      .reason = condition.reason,
@@ -625,12 +488,12 @@ admin::ReadinessView NodeViews::readiness() const {
                               .is_stopping = sources_.stopping(),
                               .alive = session == nullptr ? 0 : session->alive_count(),
                               .applications = sources_.live.config().applications.size()};
-    if (const Balancer* const balancer = sources_.balancer) {
-        const service::RoutingTable* const served = balancer->served_table();
-        const proxy::RolloutView rollout = sources_.settled.applied_to(balancer->rollout());
-        view.is_served = balancer->is_served();
-        view.is_proxy_silent = balancer->is_proxy_silent();
-        view.is_all_refused = balancer->applications() > 0 && served != nullptr &&
+    if (Balancer* const balancer = sources_.balancer) {
+        const service::RoutingTable* const served = balancer->proxy().served_table();
+        const proxy::RolloutView rollout = sources_.settled.applied_to(balancer->proxy().rollout());
+        view.is_served = balancer->proxy().is_served();
+        view.is_proxy_silent = balancer->proxy().is_silent();
+        view.is_all_refused = !balancer->registry().table().routes.empty() && served != nullptr &&
                               served->routes.empty() &&
                               !(rollout.failure.empty() && rollout.left_out.empty());
     }
@@ -648,33 +511,9 @@ std::vector<admin::ClosedRow> closed_rows(const Balancer& balancer,
                                           const std::vector<proxy::LeftOut>& left_out,
                                           const std::vector<admin::RouteRow>& routes,
                                           std::uint16_t http_port) {
-    const bool any = !balancer.registry().table().closed.empty() || !left_out.empty();
-    if (!any) return {};
-    const service::RoutingTable table = served_table(balancer, left_out);
-    std::map<NameOnPort, admin::ClosedRow> rows;
-    for (const service::ClosedPlace& place : service::closed_places(table, http_port)) {
-        const NameOnPort key = name_on_port(*place.application);
-        admin::ClosedRow& row = rows[key];
-        std::tie(row.application, row.listen_port) = key;
-        row.places.push_back(place.domain->text() +
-                             (place.path == "/" ? "" : std::string(place.path)));
-    }
-    if (rows.empty()) return {};
-    for (const admin::RouteRow& route : routes) {
-        const auto row = rows.find({route.application, route.listen_port});
-        if (row != rows.end()) describe_announced(row->second, route);
-    }
-    for (const service::SiteRecord& site : balancer.registry().vacant_sites()) {
-        const auto row = rows.find(name_on_port(site.application));
-        if (row != rows.end() && row->second.why.empty()) describe_vacant(row->second, site);
-    }
-    std::vector<admin::ClosedRow> all;
-    for (auto& [key, row] : rows) {
-        // The announcement has settings that we do not know; the refusals give the details.
-        if (row.why.empty()) row.why = "this balancer cannot read its announcement";
-        all.push_back(std::move(row));
-    }
-    return all;
+    const service::Registry& registry = balancer.registry();
+    return admin::closed_rows(registry.table(), registry.vacant_sites(), left_out, routes,
+                              http_port);
 }
 
 }  // namespace scrimp::app

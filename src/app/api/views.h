@@ -12,6 +12,7 @@
 #include "admin/judgement/judgement.h"
 #include "admin/views/applications.h"
 #include "admin/views/event_log.h"
+#include "admin/views/site_rows.h"
 #include "admin/views/status.h"
 #include "app/api/records_driver.h"
 #include "app/backend/backend.h"
@@ -77,12 +78,8 @@ struct AdminSources {
 /// corrected.
 inline constexpr Duration unreadable_keep = std::chrono::minutes{1};
 
-/// An application as a row without upstreams.
-[[nodiscard]] admin::RouteRow route_row(const service::Application& application);
-
-/// The member's applications as such rows, each with the number of its backends.
-[[nodiscard]] std::vector<admin::RouteRow> served_rows(const service::Registry& registry,
-                                                       const std::string& member);
+using admin::route_row;
+using admin::served_rows;
 
 /// Caches what each member announces for as long as the announcement stays the same. Decoding takes
 /// 20 microseconds a member. With thousands of members, doing that for every view would delay
@@ -136,12 +133,7 @@ class NodeViews {
     MemberReadings readings_;
 };
 
-// The closed places of a balancer (service/routing/places.h), as operators see them.
-
-class Balancer;
-
-/// `routes` has all announced applications, which explain why a place is closed. `http_port` is the
-/// port that redirects to HTTPS.
+/// See admin::closed_rows().
 [[nodiscard]] std::vector<admin::ClosedRow> closed_rows(const Balancer& balancer,
                                                         const std::vector<proxy::LeftOut>& left_out,
                                                         const std::vector<admin::RouteRow>& routes,

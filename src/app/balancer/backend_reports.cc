@@ -12,34 +12,37 @@
 
 namespace scrimp::app {
 
-BackendReports::BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
-                               const std::optional<Network>& tunnel, bool holds_requests)
-    : balancer_(balancer),
+BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliveries& deliveries,
+                               runtime::PeerCalls& calls, const std::optional<Network>& tunnel,
+                               bool holds_requests)
+    : routes_(routes),
+      proxy_(proxy),
+      deliveries_(deliveries),
       calls_(calls),
       tunnel_(tunnel),
       holds_requests_(holds_requests),
-      deliveries_(calls.self(), balancer.registry(),
-                  [&balancer](auto first) { return balancer.delivery(first); }) {
+      responder_(calls.self(), routes.registry(),
+                 [&deliveries](auto first) { return deliveries.delivery(first); }) {
     calls.serve(service::rotation_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     const auto request = read_struct<service::RotationRequest>(body);
-                    if (!request || !balancer_.registry().knows(from)) return;
+                    if (!request || !routes_.registry().knows(from)) return;
                     reply(struct_json(rotation_of(from, *request)));
                 });
     calls.serve(service::refusals_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
-                    if (!balancer_.registry().knows(from)) return;
+                    if (!routes_.registry().knows(from)) return;
                     service::BackendReport report = refusals_of(from);
                     if (const auto request = read_struct<service::ReportRequest>(body)) {
                         add_delivery(from, *request, report);
                     }
                     reply(struct_json(std::move(report)));
                 });
-    balancer.set_refused(
+    routes.set_refused(
         [this](const std::string& member) { calls_.call(member, service::refused_topic, {}); });
-    balancer.set_upstreams_listener([this](const auto& statuses) {
+    routes.set_upstreams_listener([this](const auto& statuses) {
         update_faults(statuses);
-        for (const std::string& member : deliveries_.take_changed()) {
+        for (const std::string& member : responder_.take_changed()) {
             calls_.call(member, service::refused_topic, {});
         }
     });
@@ -49,30 +52,29 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
                                   service::BackendReport& report) {
     const auto digest = service::parse_digest(request.digest);
     if (!digest) return;
-    for (const proxy::LeftOut& out : balancer_.left_out()) {
+    for (const proxy::LeftOut& out : proxy_.left_out()) {
         const auto is_it = [&out](const service::Application& each) {
             return each.listen_port == out.listen_port &&
                    equal_but_for_case(each.name.text(), out.application);
         };
-        if (std::ranges::none_of(balancer_.registry().applications_of(member), is_it)) continue;
-        const Problem problem =
-            admin::left_out_problem(admin::left_out_row(out), balancer_.proxy_name());
+        if (std::ranges::none_of(routes_.registry().applications_of(member), is_it)) continue;
+        const Problem problem = admin::left_out_problem(admin::left_out_row(out), proxy_.name());
         report.left_out.push_back({out.application, problem.legacy_text(), problem});
     }
     if (request.is_new_command) {
         // The operator may have removed the cause on the balancer, and repeats the command.
-        if (!report.left_out.empty()) balancer_.recheck_left_out();
-        balancer_.retry();
+        if (!report.left_out.empty()) proxy_.recheck();
+        deliveries_.retry();
     }
-    report.delivery = deliveries_.answer(member, *digest, request.is_new_command);
+    report.delivery = responder_.answer(member, *digest, request.is_new_command);
 }
 
 void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& statuses) {
     // What the proxy refuses is known only when a rollout has ended, which brings another call.
-    const proxy::Phase phase = balancer_.rollout().phase;
+    const proxy::Phase phase = proxy_.rollout().phase;
     if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return;
-    const std::vector<admin::FaultRow> before = std::exchange(
-        faults_, admin::backend_faults(balancer_.rollout().left_out, statuses, tunnel_));
+    const std::vector<admin::FaultRow> before =
+        std::exchange(faults_, admin::backend_faults(proxy_.rollout().left_out, statuses, tunnel_));
     std::vector<admin::FaultRow> changed;
     std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
     std::set<std::string> members;
@@ -90,21 +92,21 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
 service::RotationReport BackendReports::rotation_of(const std::string& member,
                                                     const service::RotationRequest& request) {
     const Instant now = runtime::now();
-    const service::Registry& registry = balancer_.registry();
-    const service::RoutingTable* const served = balancer_.served_table();
+    const service::Registry& registry = routes_.registry();
+    const service::RoutingTable* const served = proxy_.served_table();
     // Only a table that this process has built names its upstreams.
     const bool is_known =
-        served != nullptr && balancer_.is_served() && !balancer_.rollout().serves_pinned;
+        served != nullptr && proxy_.is_served() && !proxy_.rollout().serves_pinned;
     const std::vector<service::UpstreamStatus> statuses = registry.statuses();
     const service::RotationFacts facts{statuses, (is_known ? *served : registry.table()).routes,
-                                       balancer_.is_proxy_silent(), balancer_.met_at(),
+                                       proxy_.is_silent(), routes_.start().met_at(),
                                        holds_requests_};
     service::RotationReport report = turns_.report(now, facts, member, request);
     // Proxies close idle connections to a backend that they no longer route to.
     for (service::ApplicationReport& application : report.applications) {
         for (const Endpoint& endpoint : application.unrouted) {
             const auto counts =
-                balancer_.connections_to(endpoint).value_or(runtime::ConnectionCounts());
+                proxy_.connections_to(endpoint).value_or(runtime::ConnectionCounts());
             application.connections += counts.all;
             if (application.is_http) application.long_lived += counts.long_lived;
         }
@@ -116,7 +118,7 @@ service::RotationReport BackendReports::rotation_of(const std::string& member,
 }
 
 service::BackendReport BackendReports::refusals_of(const std::string& member) const {
-    const service::Registry& registry = balancer_.registry();
+    const service::Registry& registry = routes_.registry();
     const auto refusals =
         std::ranges::equal_range(registry.refusals(), member, {}, &service::Refusal::member_name);
     service::BackendReport report{registry.replaced_guards(member),

@@ -7,7 +7,7 @@
 
 #include "admin/judgement/facts.h"
 #include "admin/judgement/unready_containers.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/deliveries.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/queries/backend_report.h"
 #include "service/queries/delivery_responder.h"
@@ -17,13 +17,14 @@ namespace scrimp::app {
 
 class BackendReports {
   public:
-    /// `balancer` and `calls` must outlive this object. `tunnel` is the tunnel's network, if any.
+    /// The references must outlive this object. `tunnel` is the tunnel's network, if any.
     /// `holds_requests`: requests can wait for a deployment.
-    BackendReports(Balancer& balancer, runtime::PeerCalls& calls,
-                   const std::optional<Network>& tunnel, bool holds_requests);
+    BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliveries& deliveries,
+                   runtime::PeerCalls& calls, const std::optional<Network>& tunnel,
+                   bool holds_requests);
 
     /// Call when the balancer's registry or rollout has changed.
-    void handle_moved() { deliveries_.handle_table(); }
+    void handle_moved() { responder_.handle_table(); }
 
   private:
     void add_delivery(const std::string& member, const service::ReportRequest& request,
@@ -33,14 +34,16 @@ class BackendReports {
     [[nodiscard]] service::BackendReport refusals_of(const std::string& member) const;
     void update_faults(const std::vector<service::UpstreamStatus>& statuses);
 
-    Balancer& balancer_;
+    const RegistryDriver& routes_;
+    ProxyDriver& proxy_;
+    Deliveries& deliveries_;
     runtime::PeerCalls& calls_;
     std::optional<Network> tunnel_;
     bool holds_requests_;
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     admin::StillServed still_served_;      ///< Likewise.
-    service::DeliveryResponder deliveries_;
+    service::DeliveryResponder responder_;
 };
 
 }  // namespace scrimp::app

@@ -42,13 +42,14 @@ class FirstTable : public ::testing::Test {
 
     [[nodiscard]] bool pin(const std::string& name, bool drop_guards = false) {
         std::optional<bool> is_pinned;
-        balancer_->pin(name, drop_guards,
-                       [&](const auto& pinned) { is_pinned = pinned.has_value(); });
+        balancer_->generations().pin(name, drop_guards,
+                                     [&](const auto& pinned) { is_pinned = pinned.has_value(); });
         return runtime::run_until(loop_, [&] { return is_pinned.has_value(); }) && *is_pinned;
     }
     [[nodiscard]] bool unpin() {
         std::optional<bool> is_unpinned;
-        balancer_->unpin([&](const auto& unpinned) { is_unpinned = unpinned.has_value(); });
+        balancer_->generations().unpin(
+            [&](const auto& unpinned) { is_unpinned = unpinned.has_value(); });
         return runtime::run_until(loop_, [&] { return is_unpinned.has_value(); }) && *is_unpinned;
     }
 
@@ -74,7 +75,7 @@ TEST_F(FirstTable, leaves_a_running_configuration_alone_until_somebody_is_met) {
     loop_.run_for(std::chrono::milliseconds{50});
     EXPECT_EQ(target(), "running");
     const Instant met = runtime::now();
-    balancer_->handle_met();
+    balancer_->routes().handle_met();
     EXPECT_TRUE(runtime::run_until(loop_, [&] { return target() != "running"; }));
     EXPECT_GE(runtime::now() - met, first_table_settle);
 }
@@ -85,7 +86,7 @@ TEST_F(FirstTable, does_not_put_an_old_memory_in_the_place_of_what_runs) {
     loop_.run_for(std::chrono::milliseconds{50});
     EXPECT_EQ(target(), "running");
     const Instant met = runtime::now();
-    balancer_->handle_met();
+    balancer_->routes().handle_met();
     EXPECT_TRUE(runtime::run_until(loop_, [&] { return target() != "running"; }));
     EXPECT_GE(runtime::now() - met, remembered_table_settle);
 }
@@ -125,21 +126,24 @@ TEST_F(FirstTable, leaves_out_applications_that_want_a_port_of_the_node_itself) 
 TEST_F(FirstTable, is_not_said_to_be_served_while_a_generation_is_pinned) {
     config_.state_dir = directory_;
     open(std::nullopt);
-    ASSERT_TRUE(runtime::run_until(loop_, [&] { return balancer_->served().has_value(); }));
-    ASSERT_FALSE(balancer_->history().generations().empty());
-    ASSERT_TRUE(pin(balancer_->history().generations().front().name));
-    EXPECT_FALSE(balancer_->served());
+    ASSERT_TRUE(
+        runtime::run_until(loop_, [&] { return balancer_->deliveries().served().has_value(); }));
+    ASSERT_FALSE(balancer_->generations().history().generations().empty());
+    ASSERT_TRUE(pin(balancer_->generations().history().generations().front().name));
+    EXPECT_FALSE(balancer_->deliveries().served());
     loop_.run_for(std::chrono::milliseconds{50});
-    EXPECT_FALSE(balancer_->served());
+    EXPECT_FALSE(balancer_->deliveries().served());
     ASSERT_TRUE(unpin());
-    EXPECT_TRUE(runtime::run_until(loop_, [&] { return balancer_->served().has_value(); }));
+    EXPECT_TRUE(
+        runtime::run_until(loop_, [&] { return balancer_->deliveries().served().has_value(); }));
 }
 
 TEST_F(FirstTable, is_rolled_out_with_a_fault_that_status_tells_when_a_pinned_generation_is_lost) {
     config_.state_dir = directory_;
     open(std::nullopt);
-    ASSERT_TRUE(runtime::run_until(loop_, [&] { return balancer_->served().has_value(); }));
-    const std::string name = balancer_->history().generations().front().name;
+    ASSERT_TRUE(
+        runtime::run_until(loop_, [&] { return balancer_->deliveries().served().has_value(); }));
+    const std::string name = balancer_->generations().history().generations().front().name;
     ASSERT_TRUE(pin(name));
     balancer_.reset();
     std::filesystem::remove(directory_ + "/history/" + name + ".conf");
@@ -159,28 +163,30 @@ TEST_F(FirstTable, reports_dropped_guards_only_for_a_rollback_that_succeeds) {
         const std::uint64_t before = balancer_->registry().table().revision;
         const auto metadata =
             service::encode_metadata(service::Role::Backend, std::vector{application.value()});
-        balancer_->change_registry([&](service::Registry* registry) {
+        balancer_->routes().change([&](service::Registry* registry) {
             registry->handle_event(runtime::now(),
                                    service::event_of(change, "b1", "10.0.0.7", metadata->bytes));
         });
-        EXPECT_TRUE(runtime::run_until(loop_, [&] { return balancer_->served() > before; }));
-        return balancer_->history().generations().at(0).name;
+        EXPECT_TRUE(
+            runtime::run_until(loop_, [&] { return balancer_->deliveries().served() > before; }));
+        return balancer_->generations().history().generations().at(0).name;
     };
     config_.state_dir = directory_;
     config_.load_balancer_config.generator = "nginx";
     config_.load_balancer_config.check_command = proxy::Command{};
     config_.load_balancer_config.reload_command = proxy::Command{};
     open(std::nullopt);
-    balancer_->set_asker([this](const service::AskName& ask) {
+    balancer_->routes().set_asker([this](const service::AskName& ask) {
         boost::asio::post(loop_, [this, ask] {
-            balancer_->handle_name_answered(
+            balancer_->routes().handle_name_answered(
                 {.name = ask.member_name, .endpoint = ask.endpoint, .is_there = true});
         });
     });
     const std::string unguarded = serve(swim::Change::Joined, "");
     serve(swim::Change::Updated, R"(, "allow": ["192.0.2.0/24"])");
     ASSERT_FALSE(pin(unguarded));
-    ASSERT_TRUE(pin(balancer_->history().generations().at(0).name));  // Waits for the disk.
+    ASSERT_TRUE(
+        pin(balancer_->generations().history().generations().at(0).name));  // Waits for the disk.
 
     const std::string index = directory_ + "/history/index.json";
     std::filesystem::remove(index);

@@ -1,5 +1,7 @@
 #include "app/balancer/connection_limit_watch.h"
 
+#include "problems/node_kinds.h"
+
 #include <utility>
 
 #include "runtime/host/log.h"
@@ -24,6 +26,18 @@ void ConnectionLimitWatch::check() {
             if (limits_.reached && !before.reached) runtime::log_warning(limits_.reached->text());
             timer_.arm(runtime::now() + limit_check_interval);
         });
+}
+
+std::optional<Problem> ConnectionLimitWatch::reached_by_proxy() const {
+    const std::optional<Problem>& reached = limits().reached;
+    return reached && reached->kind != &problems::site_overloaded ? reached : std::nullopt;
+}
+
+std::vector<Problem> ConnectionLimitWatch::problems() const {
+    const auto& [low, reached] = limits();
+    const std::optional<Problem>& shown = reached ? reached : low;
+    if (!shown || reached_by_proxy()) return {};
+    return {*shown};
 }
 
 }  // namespace scrimp::app

@@ -22,6 +22,10 @@ class ConnectionLimitWatch {
                          ProxyFiles files);
 
     [[nodiscard]] const Limits& limits() const { return limits_; }
+    /// Returns the limit that the whole proxy has just reached.
+    [[nodiscard]] std::optional<Problem> reached_by_proxy() const;
+    /// Returns the other problems: a site that has reached its limit, or a limit that is too low.
+    [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     void check();

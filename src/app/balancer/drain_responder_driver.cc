@@ -7,9 +7,11 @@
 namespace scrimp::app {
 
 DrainResponderDriver::DrainResponderDriver(boost::asio::io_context& loop,
-                                           const std::string& node_name, const Balancer& balancer,
+                                           const std::string& node_name,
+                                           const service::Registry& registry, Served served,
                                            Send send)
-    : balancer_(balancer),
+    : registry_(registry),
+      served_(std::move(served)),
       send_(std::move(send)),
       responder_(runtime::now(), node_name),
       timer_(loop, [this](Instant now) {
@@ -24,18 +26,17 @@ void DrainResponderDriver::handle_question(const service::ServingQuestion& quest
 
 void DrainResponderDriver::check_served_table() {
     const Instant now = runtime::now();
-    const service::Registry& registry = balancer_.registry();
     // A member returns to rotation only with a new table. While a table is due, revision_with() is
     // empty, which says nothing about the member.
-    if (std::exchange(looked_at_, registry.table().revision) != registry.table().revision) {
+    if (std::exchange(looked_at_, registry_.table().revision) != registry_.table().revision) {
         for (const auto& [member, digest] : responder_.placed()) {
-            if (registry.revision_with(member, digest)) continue;
+            if (registry_.revision_with(member, digest)) continue;
             responder_.handle_displaced(now, member);
         }
     }
-    responder_.handle_served(now, balancer_.served());
+    responder_.handle_served(now, served_());
     for (const auto& [member, digest] : responder_.unplaced()) {
-        const auto revision = registry.revision_with(member, digest);
+        const auto revision = registry_.revision_with(member, digest);
         if (revision) responder_.handle_placed(now, member, digest, *revision);
     }
     while (const auto action = responder_.poll_action()) {

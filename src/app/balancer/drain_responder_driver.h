@@ -4,31 +4,35 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/balancer/balancer.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/drain.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::app {
 
 class DrainResponderDriver {
   public:
     using Send = std::function<void(const std::string& member, ByteView payload)>;
+    /// See Deliveries::served().
+    using Served = std::function<std::optional<std::uint64_t>()>;
 
-    /// `balancer` must outlive the driver. An answer that cannot be sent is lost; the backend
+    /// `registry` must outlive the driver. An answer that cannot be sent is lost; the backend
     /// repeats its question.
     DrainResponderDriver(boost::asio::io_context& loop, const std::string& node_name,
-                         const Balancer& balancer, Send send);
+                         const service::Registry& registry, Served served, Send send);
 
     void handle_question(const service::ServingQuestion& question);
     /// Call this when the balancer's registry or rollout has changed.
     void check_served_table();
 
   private:
-    const Balancer& balancer_;
+    const service::Registry& registry_;
+    Served served_;
     Send send_;
     service::DrainResponder responder_;
     std::uint64_t looked_at_ = 0;  ///< The latest table revision checked.

@@ -10,9 +10,12 @@ namespace scrimp::app {
 
 static_assert(service::held_requests_max < runtime::http_proxy_connections_max);
 
-HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const Balancer& balancer,
+HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Registry& registry,
+                               std::function<bool()> has_low_connection_limit,
                                const std::string& socket)
-    : balancer_(balancer), timer_(loop, [this](Instant now) {
+    : registry_(registry),
+      has_low_connection_limit_(std::move(has_low_connection_limit)),
+      timer_(loop, [this](Instant now) {
           gate_.handle_deadline(now);
           run_actions();
       }) {
@@ -30,26 +33,24 @@ HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const Balancer& ba
 }
 
 void HoldGateDriver::handle_moved() {
-    const service::Registry& registry = balancer_.registry();
-    const std::optional<std::uint64_t> revision = registry.settled_revision();
+    const std::optional<std::uint64_t> revision = registry_.settled_revision();
     if (!revision) return;
     const bool is_new_table = std::exchange(revision_, revision) != revision;
-    const auto& routes = registry.table().routes;
+    const auto& routes = registry_.table().routes;
     // Statuses are expensive, so they are computed only during a deployment.
     if (!gate_.is_closed() &&
         !(is_new_table && std::ranges::any_of(routes, &service::Route::is_held))) {
         return;
     }
     drop_disconnected();
-    gate_.set_upstreams(runtime::now(), routes, registry.statuses());
+    gate_.set_upstreams(runtime::now(), routes, registry_.statuses());
     run_actions();
 }
 
 void HoldGateDriver::handle_request(const admin::Request& request,
                                     std::shared_ptr<runtime::HttpReply> reply) {
-    const std::size_t limit = balancer_.has_low_connection_limit()
-                                  ? service::held_requests_max_small_proxy
-                                  : service::held_requests_max;
+    const std::size_t limit = has_low_connection_limit_() ? service::held_requests_max_small_proxy
+                                                          : service::held_requests_max;
     if (replies_.size() >= limit) drop_disconnected();
     const service::HoldId id{++last_id_};
     replies_.emplace(id, std::move(reply));

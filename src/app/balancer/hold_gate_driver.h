@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -10,20 +11,20 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "app/balancer/balancer.h"
 #include "runtime/http/server.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/hold_gate.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::app {
 
 /// The loop must not run on after the driver is destroyed.
 class HoldGateDriver {
   public:
-    /// `balancer` must outlive the driver. An empty `socket` means that the proxy holds no
+    /// `registry` must outlive the driver. An empty `socket` means that the proxy holds no
     /// requests. If the socket cannot be created, the proxy forwards requests without waiting.
-    HoldGateDriver(boost::asio::io_context& loop, const Balancer& balancer,
-                   const std::string& socket);
+    HoldGateDriver(boost::asio::io_context& loop, const service::Registry& registry,
+                   std::function<bool()> has_low_connection_limit, const std::string& socket);
 
     /// Call when the balancer's registry may have changed.
     void handle_moved();
@@ -34,7 +35,8 @@ class HoldGateDriver {
     void drop_disconnected();
     void run_actions();
 
-    const Balancer& balancer_;
+    const service::Registry& registry_;
+    std::function<bool()> has_low_connection_limit_;
     service::HoldGate gate_;
     std::map<service::HoldId, std::shared_ptr<runtime::HttpReply>> replies_;
     std::uint64_t last_id_ = 0;

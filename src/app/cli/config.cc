@@ -108,7 +108,8 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
                                               rollback_body(*options));
                      }});
 
-    CLI::App* const unpin = add("unpin", "Resume applying changes after a rollback");
+    CLI::App* const unpin =
+        add("unpin", "Resume applying changes after a rollback or a loss of state");
     verbs.push_back(
         {unpin, [options] { return act_and_print(*options, "/v1/config/unpin", Json::object()); }});
 }

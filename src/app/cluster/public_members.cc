@@ -5,11 +5,13 @@
 #include <string_view>
 #include <vector>
 
+#include "app/state/state_directory.h"
 #include "app/state/state_files.h"
 #include "base/endpoint.h"
 #include "providers/providers.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/stored_file.h"
 #include "service/routing/snapshot.h"
 #include "wire/packet.h"
 
@@ -23,12 +25,25 @@ std::string answer_path(const Config& config) {
     return state_file_path(config.state_dir, config.state_name(), "public-members");
 }
 
+runtime::Stored<bool> read_public_answer(const Config& config) {
+    const auto parse = [](std::string_view text, std::size_t*) -> Result<bool> {
+        if (text != accepted && text != refused) return fail("it has no known answer");
+        return text == accepted;
+    };
+    auto stored = runtime::read_stored<bool>(answer_path(config), accepted.size(), parse);
+    if (stored.state == runtime::FileState::Missing &&
+        was_recorded(config.state_dir, config.state_name(), answer_path(config)))
+        stored.fault = answer_path(config) + " was deleted";
+    return stored;
+}
+
 bool remembers_public_members(const Config& config) {
-    const auto text =
-        runtime::read_file(state_file_path(config.state_dir, config.state_name(), "members.json"),
-                           service::memory_bytes_max);
-    if (!text || !*text) return false;
-    const auto members = service::parse_snapshot(**text);
+    const auto members =
+        runtime::read_stored<std::vector<service::SnapshotMember>>(
+            state_file_path(config.state_dir, config.state_name(), "members.json"),
+            service::memory_bytes_max,
+            [](std::string_view text, std::size_t*) { return service::parse_snapshot(text); })
+            .value;
     const std::vector<Network> internal = private_networks();
     return members && std::ranges::any_of(*members, [&](const service::SnapshotMember& member) {
                return !is_allowed(member.endpoint, internal);
@@ -41,9 +56,8 @@ bool accepts_public_members(const Config& config) {
     const bool is_needed =
         config.gossip.allowed_networks.empty() && wire::accepts_plaintext(config.gossip.envelope);
     if (!is_needed || config.state_dir.empty()) return false;
-    const auto found = runtime::read_file(answer_path(config), accepted.size());
-    if (!found) return false;
-    return *found ? **found == accepted : remembers_public_members(config);
+    const runtime::Stored<bool> found = read_public_answer(config);
+    return found.value ? *found.value : found.fault.empty() && remembers_public_members(config);
 }
 
 void decide_public_members(Config& config) {
@@ -51,6 +65,8 @@ void decide_public_members(Config& config) {
     const bool accepts = accepts_public_members(config);
     if (accepts) config.gossip.plaintext_networks.clear();
     if (config.state_dir.empty()) return;
+    if (const std::string fault = read_public_answer(config).fault; !fault.empty())
+        runtime::log_warning(fault + "; unencrypted gossip from public networks is rejected");
     auto written = make_state_directory(config.state_dir);
     if (written) written = runtime::replace_file(answer_path(config), accepts ? accepted : refused);
     if (!written && accepts) runtime::log_warning("memory: " + written.error().message);

@@ -48,6 +48,16 @@ std::string made_name_in(std::string_view text, const std::string& host_name) {
 
 }  // namespace
 
+runtime::Stored<std::string> read_made_name(const std::string& state_dir,
+                                            const std::string& host_name) {
+    const auto parse = [&host_name](std::string_view text, std::size_t*) -> Result<std::string> {
+        if (trimmed(text).find(' ') == std::string_view::npos) return fail("it has no name");
+        return made_name_in(text, host_name);
+    };
+    return runtime::read_stored<std::string>(state_dir.empty() ? "" : made_name_path(state_dir),
+                                             made_name_file_bytes_max, parse);
+}
+
 std::string make_name(const std::string& host_name, const std::string& current,
                       const Endpoint& self) {
     std::string name = host_name.substr(0, made_name_chars_max - 1 - name_end_chars) + "-";
@@ -63,8 +73,7 @@ std::string made_name(const std::string& state_dir, const std::string& host_name
     const char* const kept = std::getenv(made_name_variable);
     std::string name = kept == nullptr ? "" : made_name_in(kept, host_name);
     if (!name.empty() || state_dir.empty()) return name;
-    const auto text = runtime::read_file(made_name_path(state_dir), made_name_file_bytes_max);
-    return text && *text ? made_name_in(**text, host_name) : "";
+    return read_made_name(state_dir, host_name).value.value_or("");
 }
 
 Result<void> keep_made_name(const std::string& state_dir, const std::string& host_name,

@@ -9,6 +9,7 @@
 
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "runtime/host/stored_file.h"
 
 namespace scrimp::app {
 
@@ -19,6 +20,9 @@ namespace scrimp::app {
 
 /// Empty if there is none for this host.
 [[nodiscard]] std::string made_name(const std::string& state_dir, const std::string& host_name);
+/// Returns the name in the file. It is empty if the file is for another host.
+[[nodiscard]] runtime::Stored<std::string> read_made_name(const std::string& state_dir,
+                                                          const std::string& host_name);
 
 /// After a failure the name still lasts for this process, and any program that takes its place.
 [[nodiscard]] Result<void> keep_made_name(const std::string& state_dir,

@@ -67,14 +67,13 @@ std::vector<service::Name> Announcer::hide_from_go_balancers(const Config& live,
 }
 
 void Announcer::route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
-                              Balancer& balancer) {
+                              RegistryDriver& routes) {
     const Result<OwnAnnouncement> own =
         make_announcement(encoded_, live, {.conditions = backend.announced_conditions()},
                           backend.weights(), with_addresses(backend, false, nullptr));
     if (!own) return;
-    balancer.handle_own(
-        {.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},
-        own->list_text);
+    routes.handle_own({.name = config_.node_name, .endpoint = endpoint, .metadata = own->metadata},
+                      own->list_text);
 }
 
 service::SnapshotMember Announcer::as_member(const Endpoint& endpoint) const {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "app/backend/backend.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/registry_driver.h"
 #include "app/cluster/session.h"
 #include "app/config/config.h"
 #include "app/tunnel/tunnel_driver.h"
@@ -27,9 +27,9 @@ class Announcer {
     [[nodiscard]] const OwnAnnouncement& current() const { return current_; }
     /// This node at `endpoint`, as the snapshot stores a member.
     [[nodiscard]] service::SnapshotMember as_member(const Endpoint& endpoint) const;
-    /// Gives `balancer` the applications of its own machine, which is at `endpoint`.
+    /// Gives `routes` the applications of its own machine, which is at `endpoint`.
     void route_locally(const Config& live, const Backend& backend, const Endpoint& endpoint,
-                       Balancer& balancer);
+                       RegistryDriver& routes);
     /// A backend gives them the members that it remembers, and all member events.
     [[nodiscard]] service::GoBalancers& go_balancers() { return go_balancers_; }
 

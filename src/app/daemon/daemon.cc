@@ -13,6 +13,7 @@
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/running_node.h"
 #include "app/daemon/trim_schedule.h"
+#include "app/state/state_directory.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
 
@@ -101,6 +102,12 @@ int run_daemon(Config config) {
     // The parent process may ignore SIGCHLD, and we would inherit that. Then the exit status of
     // commands would be lost.
     std::signal(SIGCHLD, SIG_DFL);
+    if (const Result<void> usable = check_state_directory(config.state_dir, config.state_name());
+        !usable) {
+        runtime::flush_log();
+        std::fprintf(stderr, "scrimplb: %s\n", usable.error().message.c_str());
+        return 1;
+    }
     decide_public_members(config);
     Daemon daemon(config);
     runtime::log_info(std::string("scrimplb " SCRIMP_VERSION " starts as ") +

@@ -2,7 +2,7 @@
 #include "app/config/sections.h"
 #include "app/daemon/running_node.h"
 #include "app/monitor/history_routes.h"
-#include "app/state/damaged_files.h"
+#include "app/state/state_directory.h"
 #include "plan/sites/file_review.h"
 
 namespace scrimp::app {
@@ -18,10 +18,10 @@ void RunningNode::open_api() {
     add_pages(api_.router, sources);
     add_metrics_page(api_.router, sources);
     add_backend_pages(api_.router, backend(), serving_.deployments.get(), serving_.refusals.get(),
-                      balancer()
-                          ? maintenance_of_node(loop_, *balancer(), *peers_.records, peers_.offline)
-                          : nullptr);
-    if (balancer()) add_release(api_.router, *balancer(), *peers_.records);
+                      balancer() ? maintenance_of_node(loop_, *routes(), *deliveries(),
+                                                       *peers_.records, peers_.offline)
+                                 : nullptr);
+    if (balancer()) add_release(api_.router, *routes(), *deliveries(), *peers_.records);
     start_notifications(sources);
     start_monitoring(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
@@ -58,7 +58,8 @@ void RunningNode::start_notifications(const AdminSources& sources) {
 void RunningNode::start_monitoring(const AdminSources& sources) {
     if (balancer()) {
         balancing_.reach = std::make_unique<ReachDriver>(ReachDriver::Parts{
-            api_.router, config_, files_, *balancer(), *peers_.acme, peers_.calls});
+            api_.router, config_, files_, balancer()->request_log().thread(),
+            balancer()->registry(), balancer()->proxy(), *peers_.acme, peers_.calls});
         balancing_.history = std::make_unique<HistoryDriver>(loop_, sources, files_, peers_.calls);
     }
     add_history_routes(api_.router, sources, balancing_.history.get());
@@ -125,11 +126,15 @@ NodeActions RunningNode::node_actions() {
             .reload = [this](const auto& report) { reload_and_report(report); },
             .misses =
                 [this](const auto& name) {
+                    const auto was_its = [&name](const service::SiteRecord& site) {
+                        return std::ranges::count(site.members, name) > 0;
+                    };
                     return peers_.offline.has(name) ||
-                           (balancer() && balancer()->remembers_sites_of(name));
+                           (balancer() &&
+                            std::ranges::any_of(balancer()->registry().vacant_sites(), was_its));
                 },
             .records = *peers_.records,
-            .balancer = balancer(),
+            .deliveries = deliveries(),
             .refusals = serving_.refusals.get(),
             .tunnel = tunnel(),
             .option_problems =

@@ -24,7 +24,7 @@ void announce_stop(Duration longest) {
 void RunningNode::perform(LifecycleStep step) {
     switch (step) {
         case LifecycleStep::RouteAtAddress:
-            if (balancer()) balancer()->set_address(endpoint());
+            if (balancer()) routes()->set_address(endpoint());
             return;
         case LifecycleStep::CheckAtAddress:
             return check_at_address();
@@ -36,7 +36,7 @@ void RunningNode::perform(LifecycleStep step) {
         case LifecycleStep::LeaveCluster:
             return session()->leave();
         case LifecycleStep::Rejoin:
-            if (balancer()) balancer()->handle_blackout();
+            if (balancer()) routes()->handle_blackout();
             if (backend()) backend()->handle_blackout();
             return join();
         case LifecycleStep::Reload:
@@ -85,7 +85,7 @@ void RunningNode::join() {
     if (tunnel()) tunnel()->begin(endpoint());
     session()->begin();
     if (balancer()) {
-        balancer()->set_asker([this](const service::AskName& ask) {
+        routes()->set_asker([this](const service::AskName& ask) {
             session()->ask_name(ask.member_name, ask.endpoint);
         });
     }
@@ -128,7 +128,7 @@ void RunningNode::log_joining() const {
 void RunningNode::reload(const std::function<void()>& done) {
     const bool ready = session() != nullptr;
     if (ready) runtime::notify_reloading(runtime::now());
-    if (balancer()) balancer()->foreign_sites().read();
+    if (balancer()) balancer()->proxy().foreign_sites().read();
     live_.reload([this, ready, done] {
         api_.router.reread_token(files_, [ready, done] {
             if (ready) runtime::notify_supervisor("READY=1");
@@ -168,7 +168,10 @@ void RunningNode::drain() {
 
 void RunningNode::finish() {
     const auto stop_loop = [this] { api_.leave_progress.end([this] { loop_.stop(); }); };
-    const auto finish_files = [this, stop_loop] { files_.finish(stop_loop); };
+    const auto finish_files = [this, stop_loop] {
+        record_files();
+        files_.finish(stop_loop);
+    };
     if (balancing_.history) balancing_.history->stop();
     balancer() ? balancer()->stop(finish_files) : finish_files();
 }

@@ -6,7 +6,9 @@
 
 #include "app/cluster/grant.h"
 #include "app/cluster/invitations.h"
+#include "app/config/made_name.h"
 #include "app/config/sections.h"
+#include "app/state/state_directory.h"
 
 namespace scrimp::app {
 
@@ -51,6 +53,10 @@ Result<void> RunningNode::start() {
     auto gossip = runtime::GossipDriver::open(loop_, config_.bind, config_.has_only_tunnel());
     if (!gossip) return tl::unexpected(gossip.error());
     cluster_.gossip = *std::move(gossip);
+    report_deleted_files(config_.state_dir, config_.state_name());
+    if (const auto name = read_made_name(config_.state_dir, config_.state_name());
+        !name.fault.empty())
+        runtime::log_warning(name.fault + "; the node uses the host's name");
     cluster_.remembered = snapshot_.load();
     const service::RoutingMemory routing = snapshot_.take_routing();
     // A backend finds its cluster by its seeds. A balancer must let itself be found.
@@ -86,6 +92,7 @@ Result<void> RunningNode::start() {
         if (cluster_.seeding) cluster_.seeding->driver().handle_lonely(session()->lonely());
     });
     open_api();
+    record_files();
     status_.touch();
     cluster_.address->find(cluster_.gossip->bound().port, [this](const OwnAddress& own) {
         lifecycle_.handle_address(own);
@@ -122,38 +129,40 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         Balancer::open(loop_, files_, config_, routed, budget_, routing, snapshot_.written_at());
     if (!opened) return tl::unexpected(opened.error());
     balancing_.balancer = *std::move(opened);
-    balancing_.hold_gate =
-        std::make_unique<HoldGateDriver>(loop_, *balancer(), hold_socket_of(config_));
+    balancing_.hold_gate = std::make_unique<HoldGateDriver>(
+        loop_, balancer()->registry(),
+        [this] { return balancer()->connection_limit().limits().low.has_value(); },
+        hold_socket_of(config_));
     balancing_.reports = std::make_unique<BackendReports>(
-        *balancer(), peers_.calls, tunnel_network(config_), balancing_.hold_gate->is_listening());
+        *routes(), balancer()->proxy(), *deliveries(), peers_.calls, tunnel_network(config_),
+        balancing_.hold_gate->is_listening());
     balancing_.certificates = std::make_unique<SiteCertificates>(
-        loop_, files_, config_, *balancer(), budget_,
+        loop_, files_, config_, balancer()->proxy(), balancer()->registry(), budget_,
         ChallengeHooks{
             .add = [this](const auto& challenge,
                           auto settled) { peers_.acme->add(challenge, std::move(settled)); },
             .remove = [this](const auto& token) { peers_.acme->remove(token); }});
-    balancer()->set_sites_changed([this] {
+    balancer()->listeners().sites_changed = [this] {
         balancing_.certificates->update();
         if (balancing_.reach) balancing_.reach->touch();
         if (balancing_.history) balancing_.history->handle_table();
-    });
+    };
     const auto update_rules = [this] {
         snapshot_.handle_rules(balancer()->registry().records_revision());
     };
-    balancer()->set_rule_store({.delivery =
-                                    [this, update_rules] {
-                                        update_rules();
-                                        return snapshot_.rules_delivery();
-                                    },
-                                .retry = [this] { snapshot_.retry(); },
-                                .flush = [this] { return snapshot_.flush(); }});
-    snapshot_.set_rules_listener([this] { balancer()->handle_rules_written(); });
-    balancer()->subscribe(routed_members_);
-    members_.subscribe([this](const auto& event) { routed_members_.publish(as_routed(event)); });
+    deliveries()->set_rule_store({.delivery =
+                                      [this, update_rules] {
+                                          update_rules();
+                                          return snapshot_.rules_delivery();
+                                      },
+                                  .retry = [this] { snapshot_.retry(); },
+                                  .flush = [this] { return snapshot_.flush(); }});
+    snapshot_.set_rules_listener([this] { balancer()->handle_moved(); });
+    members_.subscribe([this](const auto& event) { routes()->handle_event(as_routed(event)); });
     if (!identity_of(config_).empty()) {
         balancing_.entrance = std::make_unique<EntranceDriver>(
-            loop_, EntranceDriver::Parts{live_, *balancer(), *balancing_.certificates,
-                                         peers_.balancers, peers_.calls});
+            loop_, EntranceDriver::Parts{live_, *routes(), balancer()->proxy(),
+                                         *balancing_.certificates, peers_.balancers, peers_.calls});
     }
     // Our own applications are routed again, but we do not join ourselves.
     if (cluster_.remembered) {
@@ -161,12 +170,13 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
             return each.member_name == config_.node_name;
         });
     }
-    balancing_.drain_responder =
-        std::make_unique<DrainResponderDriver>(loop_, config_.node_name, *balancer(), sender());
+    balancing_.drain_responder = std::make_unique<DrainResponderDriver>(
+        loop_, config_.node_name, balancer()->registry(), [this] { return deliveries()->served(); },
+        sender());
     answer_invitations();
-    balancer()->set_moved([this, update_rules] {
+    balancer()->listeners().moved = [this, update_rules] {
         update_rules();
-        api_.finished_rollout.handle_moved(balancer()->rollout());
+        api_.finished_rollout.handle_moved(balancer()->proxy().rollout());
         balancing_.drain_responder->check_served_table();
         balancing_.hold_gate->handle_moved();
         balancing_.reports->handle_moved();
@@ -174,7 +184,7 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         snapshot_.touch();  // The file includes the members that the balancer keeps.
         if (api_.logins) api_.logins->touch();
         if (balancing_.history) balancing_.history->touch();
-    });
+    };
     return {};
 }
 
@@ -237,7 +247,7 @@ void RunningNode::start_records() {
     }
     peers_.records = std::make_unique<RecordsDriver>(
         loop_,
-        RecordsDriver::Parts{peers_.calls, peers_.balancers, balancer(), peers_.offline,
+        RecordsDriver::Parts{peers_.calls, peers_.balancers, routes(), deliveries(), peers_.offline,
                              peers_.decisions},
         snapshot_.is_of_other_cluster() ? std::vector<service::Decision>()
                                         : peers_.decisions.load());
@@ -271,6 +281,14 @@ service::RoutingMemory RunningNode::routing_to_remember() const {
     return routing;
 }
 
+void RunningNode::record_files() {
+    const auto record = [directory = config_.state_dir, name = config_.state_name()] {
+        record_state_files(directory, name);
+        return Result<void>();
+    };
+    files_.run(record, [](const Result<void>&) {});
+}
+
 void RunningNode::close() {
     api_.router.close();
     peers_.acme->close();
@@ -281,50 +299,52 @@ RunningNode::Members RunningNode::members_to_remember() {
     Members members;
     if (session()) members = session()->members_to_remember();
     if (balancer() && backend() && session()) members.push_back(announcer_.as_member(endpoint()));
-    if (balancer()) balancer()->note_waiting(members);
+    if (balancer()) balancer()->registry().note_waiting(members);
     return members;
 }
 
 std::string RunningNode::status() const {
     return status_text(session() ? std::optional(session()->alive_count()) : std::nullopt,
-                       balancer() ? balancer()->applications() : live_.config().applications.size(),
+                       balancer() ? balancer()->registry().table().routes.size()
+                                  : live_.config().applications.size(),
                        cluster_.publisher ? cluster_.publisher->status(runtime::now()) : "");
 }
 
 Listeners RunningNode::listeners() {
-    return {
-        .member = [this](const swim::MemberEvent& event) { members_.publish(event); },
-        .learned =
-            [this](const service::ListLearned& learned) {
-                if (balancer()) balancer()->handle_list(learned);
-                snapshot_.touch();
-            },
-        .drain = [this](const auto& message) { handle_drain(message); },
-        .challenge = [this](const auto& message) { peers_.acme->handle_message(message); },
-        .survey = [this](const auto& message) { peers_.survey.handle_message(message); },
-        .call = [this](const service::PeerCall& call) { peers_.calls.handle_call(call); },
-        .joined = [this](const swim::JoinFinished& join) { handle_joined(join); },
-        .left = [this] { handle_left(); },
-        .called =
-            [this](const swim::PushPullEnded& call) {
-                if (call.error.empty() && balancer()) balancer()->handle_met();
-                cluster_.syncs.handle_ended(call);
-            },
-        .named =
-            [this](const swim::NameAnswered& answer) {
-                if (balancer()) balancer()->handle_name_answered(answer);
-            },
-        .doubted =
-            [this](const swim::Doubted& doubt) {
-                if (balancer()) balancer()->handle_doubt(doubt.member.profile->name);
-            },
-        .name_taken =
-            [this](const Endpoint& holder) {
-                lifecycle_.handle_name_taken(runtime::now(), holder);
-                run_actions_();
-            },
-        .keeps =
-            [this](const std::string& member) { return balancer() && balancer()->keeps(member); }};
+    return {.member = [this](const swim::MemberEvent& event) { members_.publish(event); },
+            .learned =
+                [this](const service::ListLearned& learned) {
+                    if (balancer()) routes()->handle_list(learned);
+                    snapshot_.touch();
+                },
+            .drain = [this](const auto& message) { handle_drain(message); },
+            .challenge = [this](const auto& message) { peers_.acme->handle_message(message); },
+            .survey = [this](const auto& message) { peers_.survey.handle_message(message); },
+            .call = [this](const service::PeerCall& call) { peers_.calls.handle_call(call); },
+            .joined = [this](const swim::JoinFinished& join) { handle_joined(join); },
+            .left = [this] { handle_left(); },
+            .called =
+                [this](const swim::PushPullEnded& call) {
+                    if (call.error.empty() && balancer()) routes()->handle_met();
+                    cluster_.syncs.handle_ended(call);
+                },
+            .named =
+                [this](const swim::NameAnswered& answer) {
+                    if (balancer()) routes()->handle_name_answered(answer);
+                },
+            .doubted =
+                [this](const swim::Doubted& doubt) {
+                    if (balancer()) routes()->handle_doubt(doubt.member.profile->name);
+                },
+            .name_taken =
+                [this](const Endpoint& holder) {
+                    lifecycle_.handle_name_taken(runtime::now(), holder);
+                    run_actions_();
+                },
+            .keeps =
+                [this](const std::string& member) {
+                    return balancer() && balancer()->registry().knows(member);
+                }};
 }
 
 void RunningNode::handle_drain(const service::DrainMessage& message) {
@@ -336,7 +356,7 @@ void RunningNode::handle_drain(const service::DrainMessage& message) {
 }
 
 void RunningNode::handle_joined(const swim::JoinFinished& join) {
-    if (join.reached > 0 && balancer()) balancer()->handle_met();
+    if (join.reached > 0 && balancer()) routes()->handle_met();
     if (join.reached > 0) {
         // Where a balancer is announced tells more than a seed, which may be typed.
         std::vector<Endpoint> peers;
@@ -384,7 +404,7 @@ void RunningNode::announce() {
     serving_.refusals->handle_announced(announcer_.current().metadata, live_.config().applications);
     // The proxy goes on while this node stops, and so do the applications on its machine.
     if (balancer() && !endpoint().is_unspecified() && !lifecycle_.is_stopping()) {
-        announcer_.route_locally(live_.config(), *backend(), endpoint(), *balancer());
+        announcer_.route_locally(live_.config(), *backend(), endpoint(), *routes());
     }
 }
 

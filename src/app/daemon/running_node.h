@@ -135,6 +135,12 @@ class RunningNode {
 
     [[nodiscard]] ClusterSession* session() const { return cluster_.session.get(); }
     [[nodiscard]] Balancer* balancer() const { return balancing_.balancer.get(); }
+    [[nodiscard]] RegistryDriver* routes() const {
+        return balancer() == nullptr ? nullptr : &balancer()->routes();
+    }
+    [[nodiscard]] Deliveries* deliveries() const {
+        return balancer() == nullptr ? nullptr : &balancer()->deliveries();
+    }
     [[nodiscard]] Backend* backend() const { return serving_.backend.get(); }
     [[nodiscard]] TunnelDriver* tunnel() const { return cluster_.tunnel.get(); }
     [[nodiscard]] Publisher* publisher() {
@@ -150,6 +156,7 @@ class RunningNode {
     [[nodiscard]] swim::MemberEvent as_routed(swim::MemberEvent event) const;
     void start_backend();
     void start_records();
+    void record_files();
     void start_options(const service::RoutingMemory& routing);
     [[nodiscard]] service::RoutingMemory routing_to_remember() const;
     [[nodiscard]] Members members_to_remember();
@@ -188,7 +195,6 @@ class RunningNode {
     SnapshotFile snapshot_;
     SystemdStatus status_;
     MemberEvents members_;
-    MemberEvents routed_members_;  ///< The same events, at the addresses that requests go to.
     LiveConfig live_;
     Announcer announcer_{config_};
     Cluster cluster_;

@@ -37,8 +37,8 @@ std::vector<std::string> cluster_ids(const wire::Envelope& envelope) {
     return ids;
 }
 
-bool reaches_backends(const Balancer& balancer) {
-    return std::ranges::any_of(balancer.registry().statuses(), [](const auto& upstream) {
+bool reaches_backends(const service::Registry& registry) {
+    return std::ranges::any_of(registry.statuses(), [](const auto& upstream) {
         return upstream.condition.state != service::Availability::Unavailable;
     });
 }
@@ -87,20 +87,19 @@ void EntranceDriver::tick(Instant now) {
 
 void EntranceDriver::check_backends(Instant now) {
     next_backends_check_ = now + backends_check_period;
-    own_.reaches_backends = reaches_backends(parts_.balancer);
+    own_.reaches_backends = reaches_backends(parts_.routes.registry());
     for (const auto& [name, answers] : parts_.balancers.all()) {
         if (name != parts_.calls.self()) ask_balancer(name, false);
     }
 }
 
 service::BalancerFacts EntranceDriver::facts(Instant now) {
-    const Balancer& balancer = parts_.balancer;
-    const service::RoutingTable* const served = balancer.served_table();
-    const service::Registry& registry = balancer.registry();
+    const service::RoutingTable* const served = parts_.proxy.served_table();
+    const service::Registry& registry = parts_.routes.registry();
     service::Readiness::Own own{
-        .has_met_cluster = balancer.met_at() <= now - 2 * first_table_settle,
+        .has_met_cluster = parts_.routes.start().met_at() <= now - 2 * service::first_table_settle,
         .proxy_has_sites =
-            served != nullptr && (!served->routes.empty() || balancer.applications() == 0),
+            served != nullptr && (!served->routes.empty() || registry.table().routes.empty()),
         .awaited_certificate = parts_.certificates.first_awaited(),
         .lacks_backends = !own_.reaches_backends &&
                           (registry.announced_by_all() > 0 || !registry.vacant_sites().empty())};
@@ -111,7 +110,7 @@ service::BalancerFacts EntranceDriver::facts(Instant now) {
         if (id != self_) own.living.insert(id);
     }
     service::BalancerFacts present = readiness_.update(now, own);
-    present.is_proxy_up = balancer.has_configuration() && !balancer.is_proxy_silent();
+    present.is_proxy_up = parts_.proxy.has_configuration() && !parts_.proxy.is_silent();
     present.addresses = addresses_.all();
     present.clusters = cluster_ids(parts_.live.config().gossip.envelope);
     return present;

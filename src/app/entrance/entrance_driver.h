@@ -16,7 +16,8 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/judgement/entrance.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/proxy_driver.h"
+#include "app/balancer/registry_driver.h"
 #include "app/config/reload.h"
 #include "app/entrance/public_addresses.h"
 #include "app/https/site_certificates.h"
@@ -36,7 +37,8 @@ class EntranceDriver {
     /// All must outlive the driver.
     struct Parts {
         const LiveConfig& live;
-        const Balancer& balancer;
+        const RegistryDriver& routes;
+        const ProxyDriver& proxy;
         const SiteCertificates& certificates;
         const service::BalancerList& balancers;
         runtime::PeerCalls& calls;

@@ -5,12 +5,12 @@
 #include <utility>
 
 #include "app/balancer/rollout_setup.h"
-#include "app/state/damaged_files.h"
 #include "base/bytes.h"
 #include "base/sha256.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/stored_file.h"
 #include "runtime/keys/signing_key.h"
 #include "runtime/loop/kernel_random.h"
 #include "service/health/check.h"
@@ -34,14 +34,11 @@ constexpr std::size_t ledger_bytes_max = std::size_t{16} << 20;
 constexpr std::size_t result_bytes_max = 2 * chain_bytes_max;
 
 service::OrderLedger read_ledger(const std::string& path, const service::Authority& authority) {
-    const auto text = runtime::read_file(path, ledger_bytes_max);
-    if (text && !*text) return {};
-    auto ledger =
-        text.and_then([](const auto& read) { return service::parse_ledger(read.value_or("")); });
-    if (ledger) return *std::move(ledger);
-    const std::string reason =
-        path + " cannot be read (" + ledger.error().message + "), so earlier orders are unknown";
-    keep_damaged_file(path, reason);
+    auto stored = runtime::load_stored<service::OrderLedger>(
+        path, ledger_bytes_max, "earlier orders are unknown",
+        [](std::string_view text, std::size_t*) { return service::parse_ledger(text); });
+    if (stored.fault.empty()) return std::move(stored.value).value_or(service::OrderLedger());
+    const std::string reason = path + " cannot be read, so earlier orders are unknown";
     return {.directory = authority.directory,
             .pause = {runtime::unix_seconds() + 15 * service::minute_seconds, reason}};
 }

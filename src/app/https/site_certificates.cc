@@ -5,6 +5,7 @@
 
 #include "admin/https/passed_certificates.h"
 #include "app/config/sections.h"
+#include "service/routing/registry.h"
 
 namespace scrimp::app {
 namespace {
@@ -25,19 +26,21 @@ bool sends_proxy_protocol(const Config& config) {
 }  // namespace
 
 SiteCertificates::SiteCertificates(boost::asio::io_context& loop, runtime::FileThread& files,
-                                   const Config& config, Balancer& balancer,
-                                   runtime::LineBudget& budget, ChallengeHooks challenges)
-    : balancer_(balancer),
+                                   const Config& config, ProxyDriver& proxy,
+                                   const service::Registry& registry, runtime::LineBudget& budget,
+                                   ChallengeHooks challenges)
+    : proxy_(proxy),
+      registry_(registry),
       budget_(budget),
       http_port_(config.load_balancer_config.render.http_port),
       plan_(plan_settings(config)),
       presented_(loop, sends_proxy_protocol(config),
-                 [&balancer] { balancer.certificate_watch().handle_unread_copy(); }),
+                 [&proxy] { proxy.certificates().handle_unread_copy(); }),
       passed_(loop, sends_proxy_protocol(config)),
       timer_(loop, [this](Instant) { update(); }) {
     if (orders_certificates(config.load_balancer_config)) {
-        driver_ = std::make_unique<OrderDriver>(loop, files, config, balancer.certificate_watch(),
-                                                budget, std::move(challenges));
+        driver_ = std::make_unique<OrderDriver>(loop, files, config, proxy.certificates(), budget,
+                                                std::move(challenges));
     }
 }
 
@@ -47,27 +50,27 @@ admin::CertificatePlan::Facts SiteCertificates::facts() const {
             expected != nullptr && presented_.was_asked(*expected),
             presented_.other_than(expected, domain)};
     };
-    return {runtime::unix_seconds(), &balancer_.certificates(),
+    return {runtime::unix_seconds(), proxy_.certificates().known().get(),
             driver_ ? &driver_->orders() : nullptr, probed};
 }
 
 void SiteCertificates::update() {
-    const service::RoutingTable* const served = balancer_.served_table();
+    const service::RoutingTable* const served = proxy_.served_table();
     admin::TlsDomains domains;
-    if (served != nullptr && balancer_.generator().serves_generation) {
-        domains = admin::tls_domains(*served, balancer_.registry().vacant_sites(), http_port_);
+    if (served != nullptr && proxy_.generator().serves_generation) {
+        domains = admin::tls_domains(*served, registry_.vacant_sites(), http_port_);
         passed_.set_probes(admin::passed_probes(*served));
     }
     const admin::CertificatePlan::Update next = plan_.update(facts(), domains);
     for (const std::string& warning : next.warnings) budget_.warning(warning);
-    presented_.set_probes(next.probes, balancer_.handshake_samples());
-    if (driver_ && balancer_.certificate_watch().is_complete()) driver_->set_wanted(next.wanted);
+    presented_.set_probes(next.probes, proxy_.handshake_samples());
+    if (driver_ && proxy_.certificates().is_complete()) driver_->set_wanted(next.wanted);
     timer_.arm(runtime::now() + update_longest);
 }
 
 std::vector<Problem> SiteCertificates::problems() const {
     std::vector<Problem> all = plan_.problems(facts());
-    const service::RoutingTable* const served = balancer_.served_table();
+    const service::RoutingTable* const served = proxy_.served_table();
     if (served == nullptr) return all;
     for (const admin::CertificateProbe& probe : admin::passed_probes(*served)) {
         const proxy::Certificate* const shown = passed_.other_than(nullptr, probe.domain);

@@ -10,7 +10,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "admin/https/certificate_plan.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/proxy_driver.h"
 #include "app/https/order_driver.h"
 #include "app/https/presented.h"
 
@@ -19,10 +19,10 @@ namespace scrimp::app {
 /// The loop must not run on after it is destroyed.
 class SiteCertificates {
   public:
-    /// `files`, `balancer` and `budget` must outlive it.
+    /// The references must outlive it.
     SiteCertificates(boost::asio::io_context& loop, runtime::FileThread& files,
-                     const Config& config, Balancer& balancer, runtime::LineBudget& budget,
-                     ChallengeHooks challenges);
+                     const Config& config, ProxyDriver& proxy, const service::Registry& registry,
+                     runtime::LineBudget& budget, ChallengeHooks challenges);
 
     /// Call after each rollout, and after each change of the certificates.
     void update();
@@ -48,7 +48,8 @@ class SiteCertificates {
   private:
     [[nodiscard]] admin::CertificatePlan::Facts facts() const;
 
-    Balancer& balancer_;
+    const ProxyDriver& proxy_;
+    const service::Registry& registry_;
     runtime::LineBudget& budget_;
     std::uint16_t http_port_;
     admin::CertificatePlan plan_;

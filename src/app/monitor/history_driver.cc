@@ -30,7 +30,8 @@ constexpr int history_reads_max = 4;
 
 HistoryDriver::HistoryDriver(boost::asio::io_context& loop, const AdminSources& sources,
                              runtime::FileThread& files, runtime::PeerCalls& calls)
-    : balancer_(*sources.balancer),
+    : registry_(sources.balancer->registry()),
+      proxy_(sources.balancer->proxy()),
       views_(sources),
       files_(files),
       interval_(sample_interval),
@@ -65,9 +66,9 @@ void HistoryDriver::sample(Instant now) {
 }
 
 void HistoryDriver::handle_table() {
-    if (balancer_.served_table() == nullptr) return;
+    if (proxy_.served_table() == nullptr) return;
     for (const admin::SiteEvent& each :
-         changes_.handle_table(runtime::unix_seconds(), *balancer_.served_table())) {
+         changes_.handle_table(runtime::unix_seconds(), *proxy_.served_table())) {
         recorder_.add_event(each);
         report(each);
     }
@@ -77,7 +78,7 @@ void HistoryDriver::handle_deployment(const std::string& backend, const Json& bo
     const auto notice = read_struct<service::DeploymentNotice>(body);
     if (!notice) return;
     std::set<std::string> places;
-    for (const service::Application& each : balancer_.registry().applications_of(backend)) {
+    for (const service::Application& each : registry_.applications_of(backend)) {
         if (notice->applications.contains(each.name.text()))
             places.insert(admin::history_place(each));
     }

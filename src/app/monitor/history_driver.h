@@ -34,7 +34,8 @@ class HistoryDriver {
     void report(const admin::SiteEvent& event);
     void store();
 
-    const Balancer& balancer_;
+    const service::Registry& registry_;
+    const ProxyDriver& proxy_;
     NodeViews views_;
     runtime::FileThread& files_;
     std::string folder_;  ///< Empty if nothing is stored.

@@ -5,6 +5,7 @@
 
 #include "base/ascii.h"
 #include "runtime/host/files.h"
+#include "runtime/host/stored_file.h"
 
 namespace scrimp::app {
 namespace {
@@ -17,9 +18,24 @@ std::string hour_path(const std::string& folder, std::int64_t hour) {
     return folder + "/" + std::to_string(hour);
 }
 
-Result<admin::HourRecord> read_hour(const std::string& folder, std::int64_t hour) {
-    return runtime::read_file(hour_path(folder, hour), hour_file_bytes_max)
-        .map([](const auto& text) { return admin::parse_hour(text.value_or("")); });
+runtime::Stored<admin::HourRecord> read_hour(const std::string& folder, std::int64_t hour) {
+    const auto parse = [](std::string_view text, std::size_t* cut) -> Result<admin::HourRecord> {
+        if (!text.starts_with("version 1\n")) return fail("its format is not known");
+        if (!text.ends_with('\n')) ++*cut;
+        return admin::parse_hour(text);
+    };
+    return runtime::read_stored<admin::HourRecord>(hour_path(folder, hour), hour_file_bytes_max,
+                                                   parse);
+}
+
+Result<void> add_to_hour(const std::string& folder, std::int64_t hour,
+                         const admin::HourRecord& added) {
+    runtime::Stored<admin::HourRecord> stored = read_hour(folder, hour);
+    if (stored.is_protected()) return fail(stored.fault);
+    admin::HourRecord record = std::move(stored.value).value_or(admin::HourRecord());
+    record.omitted_events += stored.is_corrupt() ? 1U : 0U;
+    record.add(added);
+    return runtime::replace_file(hour_path(folder, hour), admin::render_hour(record));
 }
 
 /// Returns the hours of the files with this extension.
@@ -48,12 +64,7 @@ Result<void> store_hours(const std::string& folder, admin::HourRecords& records)
         return fail("the disk with " + folder + " is almost full");
     Result<void> result;
     std::erase_if(records, [&](const auto& each) {
-        const Result<void> stored =
-            read_hour(folder, each.first).and_then([&](admin::HourRecord record) {
-                record.add(each.second);
-                return runtime::replace_file(hour_path(folder, each.first),
-                                             admin::render_hour(record));
-            });
+        const Result<void> stored = add_to_hour(folder, each.first, each.second);
         if (!stored) result = stored;
         return stored.has_value();
     });
@@ -80,9 +91,9 @@ Result<void> load_hours(const std::string& folder, admin::HistoryView& view) {
     if (!stored) return tl::unexpected(stored.error());
     for (const std::int64_t hour : *stored) {
         if (!view.covers(hour)) continue;
-        const Result<admin::HourRecord> record = read_hour(folder, hour);
-        if (!record) return tl::unexpected(record.error());
-        view.add(hour, *record);
+        const runtime::Stored<admin::HourRecord> record = read_hour(folder, hour);
+        if (record.value) view.add(hour, *record.value);
+        if (!record.fault.empty()) view.add_fault(record.fault);
     }
     return {};
 }

@@ -75,6 +75,11 @@ void send_earlier_events(const HistoryQuery& query, const admin::EventLog& log,
     history.read({now, query.hours() + 1, {}, false}, [=](const Result<admin::HistoryView>& view) {
         if (!view) return reply->send(admin::problem(503, view.error().message));
         std::vector<admin::Event> events;
+        if (std::string omitted = view->omission_text(); !omitted.empty()) {
+            events.push_back({.at = now - query.seconds,
+                              .severity = admin::Severity::Warning,
+                              .text = std::move(omitted)});
+        }
         for (const admin::SiteEvent& each : view->events()) {
             admin::Event event = admin::as_logged(each);
             const bool is_earlier =

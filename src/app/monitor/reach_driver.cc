@@ -6,8 +6,9 @@
 #include "app/state/state_files.h"
 #include "problems/proxy_kinds.h"
 #include "providers/addresses.h"
-#include "runtime/host/files.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/stored_file.h"
+#include "service/routing/registry.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -44,12 +45,12 @@ ReachDriver::ReachDriver(const Parts& parts)
       watch_(parts.config.node_name, parts.config.load_balancer_config.render, baseline_),
       timer_(parts.router.loop(), [this](Instant now) { begin_round(now); }),
       response_timer_(parts.router.loop(), [this](Instant) { respond(); }) {
-    if (const auto stored = runtime::read_file(path_, baseline_bytes_max)) {
-        baseline_.restore(runtime::now(), stored->value_or(""));
-    } else {
-        runtime::log_warning("the results of earlier checks are not used: " +
-                             stored.error().message);
-    }
+    const auto restore = [this](std::string_view text, std::size_t*) {
+        return baseline_.restore(runtime::now(), text);
+    };
+    if (const auto stored = runtime::inspect_stored(path_, baseline_bytes_max, restore);
+        !stored.fault.empty())
+        runtime::log_warning(stored.fault + "; the results of earlier checks are not used");
     parts_.router.get_later("/v1/checks",
                             [this](const auto&, const auto& reply) { handle_request(reply); });
 }
@@ -75,7 +76,7 @@ void ReachDriver::respond() {
 }
 
 void ReachDriver::begin_round(Instant now) {
-    const service::RoutingTable& table = parts_.balancer.registry().table();
+    const service::RoutingTable& table = parts_.registry.table();
     if (parts_.config.load_balancer_config.generator_target.empty() || table.routes.empty()) return;
     is_touched_ = false;
     if (!watch_.set_table(table) && now < due_) return timer_.arm(due_);
@@ -89,15 +90,13 @@ void ReachDriver::begin_round(Instant now) {
     });
     if (now < firewall_due_ && !is_blocked && !watch_.needs_firewall()) return look_up();
     firewall_due_ = now + firewall_interval;
-    parts_.balancer.request_log().thread().run(
-        [files = ProxyFiles(parts_.config), ports = watch_.ports()] {
-            return files.firewall(ports);
-        },
-        [this](const Result<admin::FirewallRules>& rules) {
-            watch_.handle_firewall(runtime::now(), rules);
-            look_up();
-        },
-        reach_fetch_timeout);
+    parts_.helper_calls.run([files = ProxyFiles(parts_.config),
+                             ports = watch_.ports()] { return files.firewall(ports); },
+                            [this](const Result<admin::FirewallRules>& rules) {
+                                watch_.handle_firewall(runtime::now(), rules);
+                                look_up();
+                            },
+                            reach_fetch_timeout);
 }
 
 void ReachDriver::fetch(std::string_view job, std::string request,
@@ -131,8 +130,7 @@ void ReachDriver::look_up() {
 
 void ReachDriver::visit_next() {
     const std::optional<std::string> domain = watch_.domains().next_visit();
-    domain && !parts_.balancer.is_proxy_silent() && ++visits_ <= visits_per_round ? visit(*domain)
-                                                                                  : probe();
+    domain && !parts_.proxy.is_silent() && ++visits_ <= visits_per_round ? visit(*domain) : probe();
 }
 
 void ReachDriver::visit(const std::string& domain) {
@@ -176,7 +174,7 @@ void ReachDriver::probe() {
     };
     const auto done = [this, calls] {
         // A proxy that is down has its own problem.
-        if (parts_.balancer.is_proxy_silent()) calls->clear();
+        if (parts_.proxy.is_silent()) calls->clear();
         watch_.handle_probes(runtime::now(), *calls);
         end_round();
     };

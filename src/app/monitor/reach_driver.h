@@ -10,7 +10,7 @@
 
 #include "admin/reach/reach_watch.h"
 #include "app/api/router.h"
-#include "app/balancer/balancer.h"
+#include "app/balancer/proxy_driver.h"
 #include "app/https/acme_driver.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/host/command.h"
@@ -25,7 +25,9 @@ class ReachDriver {
         HttpRouter& router;
         const Config& config;
         runtime::FileThread& files;
-        Balancer& balancer;
+        runtime::FileThread& helper_calls;  ///< Runs the calls of the root helper.
+        const service::Registry& registry;
+        const ProxyDriver& proxy;
         AcmeDriver& acme;
         runtime::PeerCalls& calls;
     };

@@ -38,9 +38,10 @@ Result<void> write_tunnel_files(const SetupChange& change, const CommandOptions&
     if (!change.tunnel_peers) return {};
     // The folder is the daemon's, so root does not write there.
     const runtime::ScopedUser as_daemon(*runtime::user_named(packaged::user));
-    StoredTunnel stored = load_tunnel_file(config.state_dir);
-    stored.peers = *change.tunnel_peers;
-    return write_tunnel_file(config.state_dir, std::move(stored));
+    return load_tunnel_file(config.state_dir).and_then([&](StoredTunnel stored) {
+        stored.peers = *change.tunnel_peers;
+        return write_tunnel_file(config.state_dir, std::move(stored));
+    });
 }
 
 Result<admin::TunnelStatus> tunnel_of(const NodeClient& node) {

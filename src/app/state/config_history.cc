@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -10,6 +11,8 @@
 #include "base/strings.h"
 #include "proxy/generator/stored_text.h"
 #include "runtime/host/files.h"
+#include "runtime/host/log.h"
+#include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
@@ -62,24 +65,48 @@ std::string guards_path(const std::string& directory, std::string_view name) {
 /// Returns an empty string only if the generation has no guard record.
 Result<std::string> read_guards(const std::string& directory, const Generation& generation) {
     const std::string path = guards_path(directory, generation.name);
-    auto guards = runtime::read_file(path, guards_bytes_max);
-    if (!guards) return tl::unexpected(guards.error());
-    if (*guards && (*guards)->empty()) return fail(path + " is empty");
-    return std::move(*guards).value_or("");
+    const auto parse = [](std::string_view text, std::size_t*) -> Result<std::string> {
+        if (text.empty()) return fail("it is empty");
+        return std::string(text);
+    };
+    auto guards = runtime::read_stored<std::string>(path, guards_bytes_max, parse);
+    if (!guards.fault.empty()) return fail(guards.fault);
+    return std::move(guards.value).value_or("");
 }
 
 Result<std::string> read_generation_text(const std::string& directory,
                                          const Generation& generation) {
     const std::string path = text_path(directory, generation.name);
-    auto text = runtime::read_file(path, generation.bytes + generations_bytes_max);
-    if (!text) return tl::unexpected(text.error());
-    if (!*text) return fail("the text of generation " + generation.name + " is gone");
-    // The index can have the size of the same generation with another input note. Version 0.3.0
-    // stored that size, and a crash between the two writes leaves it too.
-    if ((*text)->size() != generation.bytes && !proxy::is_intact(**text, generation.name)) {
-        return fail(path + " was modified after it was written");
+    const auto parse = [&generation](std::string_view text, std::size_t*) -> Result<std::string> {
+        // The index can have the size of the same generation with another input note. Version 0.3.0
+        // stored that size, and a crash between the two writes leaves it too.
+        if (text.size() != generation.bytes && !proxy::is_intact(text, generation.name))
+            return fail("it was modified after it was written");
+        return std::string(text);
+    };
+    auto text =
+        runtime::read_stored<std::string>(path, generation.bytes + generations_bytes_max, parse);
+    if (text.value) return *std::move(text.value);
+    return fail(text.fault.empty() ? "the text of generation " + generation.name + " is gone"
+                                   : text.fault);
+}
+
+/// Replaces a lost index with the generations whose files exist, the latest first.
+std::vector<Generation> generations_on_disk(const std::string& directory) {
+    std::multimap<fs::file_time_type, Generation, std::greater<>> found;
+    std::error_code error;
+    for (fs::directory_iterator at(directory, error), end; at != end; at.increment(error)) {
+        if (at->path().extension() != text_ending) continue;
+        const fs::file_time_type written = at->last_write_time(error);
+        const auto age = (fs::file_time_type::clock::now() - written) / std::chrono::seconds{1};
+        found.emplace(written, Generation{.name = at->path().stem(),
+                                          .at = runtime::unix_seconds() - age,
+                                          .why = "found without an index"});
     }
-    return **std::move(text);
+    std::vector<Generation> generations;
+    generations.reserve(found.size());
+    for (auto& [written, generation] : found) generations.push_back(std::move(generation));
+    return generations;
 }
 
 Result<GenerationTexts> read_texts(const std::string& directory, const Generation& generation) {
@@ -140,19 +167,30 @@ Result<void> ConfigHistory::load() {
     for (fs::directory_iterator at(directory_, error), end; at != end; at.increment(error)) {
         runtime::restrict_file(at->path().string());
     }
-    const std::string index = directory_ + "/index.json";
-    const auto text = runtime::read_file(index, index_bytes_max);
-    if (text && !*text) return {};
-    if (!text || !read_index(**text)) {
-        lost_pin_ = index + " cannot be read, so it is not known whether a generation was pinned";
-    } else {
-        find_pinned();
+    const std::string path = directory_ + "/index.json";
+    auto stored = runtime::read_stored<HistoryIndex>(
+        path, index_bytes_max,
+        [](std::string_view text, std::size_t*) { return parse_struct<HistoryIndex>(text); });
+    HistoryIndex index =
+        stored.value ? *std::move(stored.value) : HistoryIndex{generations_on_disk(directory_), ""};
+    if (!stored.fault.empty() || (!stored.value && !index.generations.empty()))
+        lost_pin_ = path + " cannot be read, so it is not known whether a generation was pinned";
+    for (Generation& each : index.generations) {
+        if (generations_.size() == generations_kept_max) break;
+        if (!is_generation_name(each.name)) continue;
+        if (fs::exists(path_of(each.name), error)) {
+            generations_.push_back(std::move(each));
+        } else {
+            runtime::log_warning(path_of(each.name) + " is missing, so no rollback can use it");
+        }
     }
+    if (is_generation_name(index.pinned)) pinned_ = index.pinned;
+    find_pinned();
     return {};
 }
 
-std::string ConfigHistory::latest_guards() const {
-    return generations_.empty() ? "" : read_guards(directory_, generations_.front()).value_or("");
+Result<std::string> ConfigHistory::guards_of(const Generation& generation) const {
+    return read_guards(directory_, generation);
 }
 
 void ConfigHistory::find_pinned() {
@@ -162,21 +200,6 @@ void ConfigHistory::find_pinned() {
                                          ? fail(path_of(pinned_) + " is missing")
                                          : text_of(*generation);
     if (!text) lost_pin_ = "the pinned generation " + pinned_ + " is lost: " + text.error().message;
-}
-
-/// Skips entries that are not valid. Returns whether `text` is an index at all.
-bool ConfigHistory::read_index(std::string_view text) {
-    auto index = parse_struct<HistoryIndex>(text);
-    if (!index) return false;
-    for (Generation& generation : index->generations) {
-        if (generations_.size() == generations_kept_max) break;
-        std::error_code error;
-        if (!is_generation_name(generation.name) || !fs::exists(path_of(generation.name), error))
-            continue;
-        generations_.push_back(std::move(generation));
-    }
-    if (is_generation_name(index->pinned)) pinned_ = index->pinned;
-    return true;
 }
 
 void ConfigHistory::record(Generation generation, std::string text, std::string guards, Kept kept) {

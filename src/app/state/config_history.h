@@ -51,7 +51,7 @@ class ConfigHistory {
     /// `directory` empty: nothing is kept. `files` writes there.
     ConfigHistory(runtime::FileThread& files, std::string directory);
 
-    /// Reads the index. An index that is missing or cannot be read counts as empty, but see
+    /// Reads the index. Without one, it lists the generations on disk; see also
     /// lost_pin(). Fails only if the directory cannot be created.
     [[nodiscard]] Result<void> load();
     /// A generation that is kept already becomes the latest. `guards` may be empty. `kept` is
@@ -67,8 +67,8 @@ class ConfigHistory {
     void read(const Generation& generation, const Read& done);
     /// Waits for the disk, so it is for the start only.
     [[nodiscard]] Result<std::string> text_of(const Generation& generation) const;
-    /// Likewise the guards of the latest generation; empty if they are not known.
-    [[nodiscard]] std::string latest_guards() const;
+    /// Likewise its guard record, which is empty if the generation has none.
+    [[nodiscard]] Result<std::string> guards_of(const Generation& generation) const;
 
     /// The generation that stays active in spite of all changes, also after a restart; empty: none.
     [[nodiscard]] const std::string& pinned() const { return pinned_; }
@@ -89,7 +89,6 @@ class ConfigHistory {
 
     [[nodiscard]] std::string path_of(std::string_view name) const;
     [[nodiscard]] std::string index_text() const;
-    [[nodiscard]] bool read_index(std::string_view text);
     void find_pinned();
     void drop_what_is_too_much();
     void handle_recorded(const std::string& name, const SharedTexts& texts);

@@ -209,10 +209,10 @@ TEST_F(HistoryOfGenerations, survives_an_index_that_somebody_has_spoilt) {
     record("a", "1");
     std::filesystem::resize_file(folder_ / "index.json", 10);
     restart();
-    EXPECT_TRUE(names().empty());
+    EXPECT_EQ(names(), Names{"a"});
     EXPECT_NE(history_->lost_pin().find("not known whether"), std::string::npos);
     record("b", "2");
-    EXPECT_EQ(names(), Names{"b"});
+    EXPECT_EQ(names(), (Names{"b", "a"}));
 }
 
 TEST_F(HistoryOfGenerations, reports_an_unusable_guard_record_but_keeps_the_pin) {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "app/state/damaged_files.h"
+#include "app/state/state_directory.h"
 #include "base/scratch_directory_test.h"
 #include "service/application/conditions.h"
 

@@ -3,8 +3,9 @@
 #include <algorithm>
 
 #include "app/state/state_files.h"
-#include "runtime/host/files.h"
+#include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -33,10 +34,12 @@ OutageFile::OutageFile(runtime::FileThread& files, const std::string& directory,
       path_(directory.empty() ? "" : state_file_path(directory, node_name, "outage.json")) {}
 
 admin::OutageStatus OutageFile::load() const {
-    if (path_.empty()) return {};
-    const auto text = runtime::read_file(path_, outage_file_bytes_max);
-    if (!text || !*text) return {};
-    const auto stored = parse_struct<StoredOutage>(**text);
+    const auto parse = [](std::string_view text, std::size_t*) {
+        return parse_struct<StoredOutage>(text);
+    };
+    const auto loaded = runtime::read_stored<StoredOutage>(path_, outage_file_bytes_max, parse);
+    if (!loaded.fault.empty()) runtime::log_warning(loaded.fault + "; an alert may be repeated");
+    const std::optional<StoredOutage>& stored = loaded.value;
     if (!stored) return {};
     const std::int64_t age = std::max<std::int64_t>(runtime::unix_seconds() - stored->at, 0);
     return {admin::OutageMessage{stored->is_down, age * 1000}};

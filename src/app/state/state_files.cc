@@ -9,7 +9,6 @@
 #include <system_error>
 #include <utility>
 
-#include "app/state/damaged_files.h"
 #include "base/ascii.h"
 #include "base/assert.h"
 #include "base/strings.h"
@@ -17,6 +16,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/stored_file.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
 #include "service/application/conditions.h"
@@ -33,33 +33,6 @@ namespace {
 /// For the node's user and group only.
 constexpr mode_t directory_mode = 0750;
 
-/// What could be read of a file. Nothing if it is missing, or malformed as a whole.
-template <class Value>
-struct Loaded {
-    std::optional<Value> value{};
-    bool is_damaged = false;  ///< The file has been kept, and is to be replaced.
-};
-
-/// `parse` takes the text, and a counter for the records that it skips. `loss` tells the operator
-/// what follows from a damaged file.
-template <class Value, class Parse>
-Loaded<Value> load_file(const std::string& path, std::size_t bytes_most, const char* loss,
-                        Parse parse) {
-    if (path.empty()) return {};
-    runtime::restrict_file(path);  // Older versions let everybody read it.
-    const auto text = runtime::read_file(path, bytes_most);
-    if (text && !*text) return {};
-    std::size_t unreadable = 0;
-    Result<Value> value = text ? parse(**text, &unreadable) : tl::unexpected(text.error());
-    if (!value) {
-        keep_damaged_file(path, (text ? path + ": " : "") + value.error().message + "; " + loss);
-        return {.is_damaged = true};
-    }
-    if (unreadable > 0)
-        keep_damaged_file(path, path + ": " + counted(unreadable, "record") + " cannot be read");
-    return {*std::move(value), unreadable > 0};
-}
-
 /// Identifies the access rules in force. It ignores versions and holders, which also change when
 /// members join or leave.
 std::size_t hash_of_rules(const service::RoutingMemory& routing) {
@@ -71,6 +44,7 @@ std::size_t hash_of_rules(const service::RoutingMemory& routing) {
                                         std::to_string(site.listen_port) + " " + rule.key + " " +
                                         service::render_options(*site.options));
     }
+    if (routing.lost_guards) ++sum;
     for (const service::OptionChange& change : routing.records.changes) {
         if (service::is_access_key(change.key))
             sum += std::hash<std::string>{}(change.writer + " " + std::to_string(change.version));
@@ -146,15 +120,16 @@ void SnapshotFile::create_directory() {
 std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     if (path_.empty()) return std::nullopt;
     create_directory();
-    auto [members, is_damaged] = load_file<std::vector<service::SnapshotMember>>(
+    auto stored = runtime::load_stored<std::vector<service::SnapshotMember>>(
         path_, service::memory_bytes_max, "the members are learned again from the cluster",
         [this](std::string_view text, std::size_t* unreadable) {
             return service::parse_snapshot(text, &routing_before_, &stamp_, unreadable);
         });
     stored_rules_ = latest_rules_ = hash_of_rules(routing_before_);
-    if (is_damaged) touch();
+    if (stored.is_corrupt()) touch();
+    auto& members = stored.value;
     if (!members) {
-        routing_before_.is_incomplete = is_damaged;
+        routing_before_.is_incomplete = routing_before_.lacks_changes = true;
         return std::nullopt;
     }
     if (!is_of_other_cluster()) return *std::move(members);
@@ -169,7 +144,9 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     // The seeds also change when the only balancer is replaced, which then needs these changes.
     routing_before_ = {
         .records = {.rules = std::move(rules), .changes = routing_before_.records.changes},
-        .file_values = routing_before_.file_values};
+        .file_values = routing_before_.file_values,
+        .lacks_changes = routing_before_.lacks_changes,
+        .lost_guards = routing_before_.lost_guards};
     touch();
     return std::nullopt;
 }
@@ -377,13 +354,13 @@ OperatorFile::OperatorFile(const std::string& directory, const std::string& node
     : path_(directory.empty() ? "" : state_file_path(directory, node_name, "maintenance.json")) {}
 
 OperatorSettings OperatorFile::load() const {
-    const auto loaded =
-        load_file<OperatorSettings>(path_, bytes_max,
-                                    "maintenance and weights were lost: set them again with "
-                                    "'scrimplb maintenance on' and 'scrimplb weight'",
-                                    parse_words);
+    const auto loaded = runtime::load_stored<OperatorSettings>(
+        path_, bytes_max,
+        "maintenance and weights were lost: set them again with "
+        "'scrimplb maintenance on' and 'scrimplb weight'",
+        parse_words);
     OperatorSettings words = loaded.value.value_or(OperatorSettings());
-    if (loaded.is_damaged) (void)save(words);
+    if (loaded.is_corrupt()) (void)save(words);
     return words;
 }
 
@@ -411,11 +388,11 @@ OfflineFile::OfflineFile(boost::asio::io_context& loop, runtime::FileThread& fil
       timer_(loop, [this](Instant) { write(); }) {}
 
 void OfflineFile::load() {
-    auto loaded = load_file<admin::OfflineMachines>(path_, admin::offline_bytes_max,
-                                                    "offline machines are not known",
-                                                    admin::OfflineMachines::parse);
+    auto loaded = runtime::load_stored<admin::OfflineMachines>(path_, admin::offline_bytes_max,
+                                                               "offline machines are not known",
+                                                               admin::OfflineMachines::parse);
     if (loaded.value) machines_ = *std::move(loaded.value);
-    if (loaded.is_damaged) touch();
+    if (loaded.is_corrupt()) touch();
 }
 
 void OfflineFile::add(admin::OfflineRow machine) {
@@ -472,11 +449,11 @@ std::vector<service::Decision> DecisionsFile::load() {
         if (count_at(*json, "version") != 1) return fail("its format is not known");
         return service::read_decisions(*json, unreadable);
     };
-    const auto loaded =
-        load_file<List>(path_, decisions_bytes_max,
-                        "decisions about machines are fetched from other members", parse);
+    const auto loaded = runtime::load_stored<List>(
+        path_, decisions_bytes_max, "decisions about machines are fetched from other members",
+        parse);
     List decisions = loaded.value.value_or(List());
-    if (loaded.is_damaged) save(decisions);
+    if (loaded.is_corrupt()) save(decisions);
     return decisions;
 }
 

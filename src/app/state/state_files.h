@@ -1,6 +1,6 @@
 // The files in the state directory that hold what a node knows across a restart: members, an
 // operator's settings, and machines that are offline. A record that cannot be read costs only
-// itself, and its file is kept (damaged_files.h). Failed writes are retried
+// itself, and its file is kept (runtime/host/stored_file.h). Failed writes are retried
 // (runtime/host/retried_writes.h).
 #pragma once
 

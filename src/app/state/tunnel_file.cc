@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "app/state/damaged_files.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/stored_file.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -21,20 +21,18 @@ static void visit_fields(StructFields& json, StoredTunnel& stored) {
 
 namespace {
 
-/// `damage` gets a sentence if the file cannot be read whole.
-StoredTunnel read_records(const std::string& directory, std::string& damage) {
-    if (directory.empty()) return {};
-    const std::string path = tunnel_file_path(directory);
-    const auto text = runtime::read_file(path, tunnel_file_bytes_max);
-    if (text && !*text) return {};
-    const Json json =
-        parse_json(text ? **text : "", {.bytes_max = tunnel_file_bytes_max}).value_or(Json());
-    StoredTunnel stored;
-    std::size_t skipped = 0;
-    if (count_at(json, "version") != 1 || !StructFields::read(json, stored, &skipped) ||
-        skipped > 0)
-        damage = text ? path + " cannot be read completely" : text.error().message;
-    return stored;
+runtime::Stored<StoredTunnel> read_records(const std::string& directory) {
+    const auto parse = [](std::string_view text, std::size_t* skipped) {
+        return parse_json(text, {.bytes_max = tunnel_file_bytes_max})
+            .and_then([skipped](const Json& json) -> Result<StoredTunnel> {
+                if (count_at(json, "version") != 1) return fail("its format is not known");
+                StoredTunnel stored;
+                if (!StructFields::read(json, stored, skipped)) ++*skipped;
+                return stored;
+            });
+    };
+    return runtime::read_stored<StoredTunnel>(directory.empty() ? "" : tunnel_file_path(directory),
+                                              tunnel_file_bytes_max, parse);
 }
 
 }  // namespace
@@ -48,15 +46,16 @@ std::string render_tunnel_file(StoredTunnel stored) {
 }
 
 StoredTunnel read_tunnel_file(const std::string& directory) {
-    std::string ignored;
-    return read_records(directory, ignored);
+    return read_records(directory).value.value_or(StoredTunnel());
 }
 
-StoredTunnel load_tunnel_file(const std::string& directory) {
-    std::string damage;
-    StoredTunnel stored = read_records(directory, damage);
-    if (damage.empty()) return stored;
-    keep_damaged_file(tunnel_file_path(directory), damage);
+Result<StoredTunnel> load_tunnel_file(const std::string& directory) {
+    const runtime::Stored<StoredTunnel> read = read_records(directory);
+    if (read.is_protected()) return fail(read.fault);
+    StoredTunnel stored = read.value.value_or(StoredTunnel());
+    if (!read.is_corrupt()) return stored;
+    runtime::report_loss(tunnel_file_path(directory), read,
+                         "machines that were lost from it must be invited again");
     if (const Result<void> written = write_tunnel_file(directory, stored); !written)
         runtime::log_warning(written.error().message);
     return stored;

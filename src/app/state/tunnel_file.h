@@ -29,7 +29,7 @@ struct StoredTunnel {
 /// What can be read of the file; empty if there is none. Changes nothing.
 [[nodiscard]] StoredTunnel read_tunnel_file(const std::string& directory);
 /// The same for one who will write the file: a damaged one is kept under another name.
-[[nodiscard]] StoredTunnel load_tunnel_file(const std::string& directory);
+[[nodiscard]] Result<StoredTunnel> load_tunnel_file(const std::string& directory);
 [[nodiscard]] Result<void> write_tunnel_file(const std::string& directory, StoredTunnel stored);
 
 }  // namespace scrimp::app

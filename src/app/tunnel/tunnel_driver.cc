@@ -32,8 +32,9 @@ constexpr const char* peers_topic = "tunnel-peers";
 
 Result<std::unique_ptr<TunnelDriver>> TunnelDriver::open(boost::asio::io_context& loop,
                                                          const Parts& parts) {
-    std::unique_ptr<TunnelDriver> driver(
-        new TunnelDriver(loop, parts, load_tunnel_file(parts.live.config().state_dir)));
+    Result<StoredTunnel> stored = load_tunnel_file(parts.live.config().state_dir);
+    if (!stored) return tl::unexpected(stored.error());
+    std::unique_ptr<TunnelDriver> driver(new TunnelDriver(loop, parts, *std::move(stored)));
     const TunnelSettings& tunnel = driver->settings_;
     Result<void> listens = parts.gossip.listen_also(tunnel.address(), tunnel.network);
     if (listens && tunnel.endpoint)

@@ -165,8 +165,9 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
     if (const auto domain = service::Domain::parse(proposal.domain);
         domain && proposal.listen_port != 0) {
         evaluation.has_prediction = true;
-        evaluation.overruled = service::overruled_options(
-            after->statuses(), name, *domain, proposal.listen_port, after->superseded(member));
+        evaluation.overruled =
+            service::overruled_options(after->statuses(), name, *domain, proposal.listen_port,
+                                       after->superseded(member), !after->weakened_sites().empty());
         evaluation.closed = admin::closed_paths(after->table(), *domain, proposal.listen_port);
     }
     return evaluation;

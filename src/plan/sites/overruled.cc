@@ -1,7 +1,7 @@
 #include "plan/sites/overruled.h"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -22,11 +22,15 @@ struct Overruled {
 std::vector<Overruled> find_overruled(const std::vector<admin::SiteReport>& reports,
                                       const std::string& domain) {
     std::vector<Overruled> found;
-    std::set<std::pair<std::string, std::string>> known;
+    std::map<std::pair<std::string, std::string>, std::size_t> positions;
     for (const admin::SiteReport& report : reports) {
         for (const auto& option : report.overruled) {
-            if (!known.emplace(option.path, option.key).second) continue;
-            found.push_back({option, overruled_text(option, domain, report.balancer)});
+            const auto [at, is_new] =
+                positions.try_emplace({option.path, option.key}, found.size());
+            if (is_new) found.push_back({option, overruled_text(option, domain, report.balancer)});
+            // A superseded allow list may also have closed the site.
+            if (option.key == service::option_key::allow)
+                found[at->second].option.is_weaker |= option.is_weaker;
         }
     }
     return found;
@@ -93,6 +97,14 @@ Result<void> check_not_closed(const Selection& selection, const service::Applica
 std::string overruled_text(const service::OverruledOption& option, const std::string& domain,
                            const std::string& balancer) {
     const std::string site = domain + option.path;
+    if (option.is_closed_by_loss) {
+        return fmt::format(
+            "{0} rejects all clients, because {1} has lost its record of guards, and the site "
+            "would "
+            "be less protected than before. Set its other guards again, or run `scrimplb config "
+            "unpin` on {1}",
+            site, balancer);
+    }
     if (!option.changed.empty()) {
         return fmt::format(
             "{0} of {1} was changed {2}, so this machine's value is superseded. To replace the "

@@ -1,6 +1,7 @@
 #include "runtime/host/files.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <pwd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -48,15 +49,25 @@ std::string closed_directory(const std::string& path) {
     return "";
 }
 
-/// Why `path` could not be opened, by errno. A file with secrets must not become readable to all.
+/// Explains errno. Any file may contain secrets, so the advice never opens it to other users.
 tl::unexpected<Error> not_opened(const std::string& path, bool is_secret) {
     if (errno != EACCES) return failed("open", path);
     const std::string user = own_user();
     const std::string directory = closed_directory(path);
-    return fail(path + " may not be read by user " + user + ": " +
-                (!directory.empty() ? "chmod o+x " + directory
-                 : is_secret        ? "chown " + user + " " + path
-                                    : "chmod o+r " + path));
+    const std::string closed = directory.empty() ? path : directory;
+    const char* const right = directory.empty() ? "r " : "rx ";
+    const group* const own_group = ::getgrgid(::getegid());
+    struct stat status{};
+    std::string fix;
+    if (::stat(closed.c_str(), &status) == 0 && status.st_uid == ::geteuid()) {
+        fix = "chmod u+" + (right + closed);
+    } else if (is_secret && directory.empty()) {
+        fix = "chown " + user + " " + path;
+    } else {
+        fix = "chgrp " + (own_group == nullptr ? std::to_string(::getegid()) : own_group->gr_name) +
+              " " + closed + " && chmod g+" + right + closed;
+    }
+    return fail(path + " may not be read by user " + user + ": " + fix);
 }
 
 /// Avoids copying a large text again and again while it grows.

@@ -71,7 +71,7 @@ TEST_F(Files, say_why_they_cannot_be_read) {
     if (geteuid() == 0) GTEST_SKIP() << "root may read everything";
     ASSERT_TRUE(write_file(path("a"), "x"));
     ASSERT_EQ(chmod(path("a").c_str(), 0), 0);
-    EXPECT_TRUE(read_file(path("a"), 10).error().message.ends_with(": chmod o+r " + path("a")));
+    EXPECT_TRUE(read_file(path("a"), 10).error().message.ends_with(": chmod u+r " + path("a")));
 }
 
 TEST_F(Files, are_for_their_readers_whatever_the_umask) {

@@ -40,7 +40,8 @@ std::vector<std::string> dissenters(std::span<const UpstreamStatus> statuses,
 std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> statuses,
                                                const std::string& member, const Domain& domain,
                                                std::int64_t port,
-                                               std::span<const SupersededOption> superseded) {
+                                               std::span<const SupersededOption> superseded,
+                                               bool has_weakened_sites) {
     std::vector<OverruledOption> found;
     for (const auto& [option, origin, is_weaker] : superseded) {
         const SiteKey& site = option.site;
@@ -58,16 +59,20 @@ std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> s
         // Allow lists that have nothing in common become a ban of every address.
         const bool is_closed = refuses_everybody(*routed->options) &&
                                !dissenters(statuses, own, option_key::allow).empty();
+        const bool is_lost =
+            !is_closed && has_weakened_sites && refuses_everybody(*routed->options);
         if (is_closed) {
             std::erase(keys, option_key::deny);
             if (std::ranges::count(keys, option_key::allow) == 0) keys.push_back(option_key::allow);
         }
         for (const std::string_view key : keys) {
+            const bool is_list = key == option_key::allow || key == option_key::deny;
             found.push_back(
                 {std::string(without_slash(paths_of(*routed).front())), std::string(key),
                  dissenters(statuses, own, key), "",
-                 (is_closed && key == option_key::allow) ||
-                     falls_short(key, *routed->options, *own.application->options, false)});
+                 (is_list && (is_closed || is_lost)) ||
+                     falls_short(key, *routed->options, *own.application->options, false),
+                 is_list && is_lost});
         }
     }
     return found;
@@ -79,6 +84,7 @@ void visit_fields(StructFields& json, OverruledOption& option) {
     json.required("machines", option.machines, {.entries = dissenters_max});
     json.unless_empty("changed", option.changed);
     json.unless_empty("weaker", option.is_weaker);
+    json.unless_empty("guards_lost", option.is_closed_by_loss);
 }
 
 }  // namespace scrimp::service

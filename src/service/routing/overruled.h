@@ -20,13 +20,15 @@ struct OverruledOption {
     std::vector<std::string> machines;
     std::string changed{};   ///< If a later change applies, this is its OptionChange::origin().
     bool is_weaker = false;  ///< See falls_short().
+    bool is_closed_by_loss = false;  ///< See lost_guards.h.
     friend bool operator==(const OverruledOption&, const OverruledOption&) = default;
 };
 
 /// Of the member's routes on this domain and listen port. `statuses`: Registry::statuses().
 [[nodiscard]] std::vector<OverruledOption> overruled_options(
     std::span<const UpstreamStatus> statuses, const std::string& member, const Domain& domain,
-    std::int64_t port, std::span<const SupersededOption> superseded = {});
+    std::int64_t port, std::span<const SupersededOption> superseded = {},
+    bool has_weakened_sites = false);
 
 void visit_fields(StructFields& json, OverruledOption& option);
 

@@ -199,6 +199,11 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     state.table.closed = sorted_unique(routing.closed);
     state.sites.merge(routing.records, [](const std::string&) { return false; });
     state.failovers.restore(now, routing.failovers);
+    state.lost_guards = routing.lost_guards;
+    if (state.lost_guards) {
+        state.served_before_loss =
+            parse_guard_record(state.lost_guards->record).value_or(RoutingTable());
+    }
     const ListTexts texts = lists_of(backends);
     for (const SnapshotMember& remembered : backends) {
         AnnouncedBackend backend = read_announced_backend(

@@ -127,6 +127,8 @@ class Registry {
     /// Forgets the sites and rules of an application or a domain (is_called()) that no living
     /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
     bool release(Instant now, std::string_view subject);
+    /// Ends the protection of lost_guards.h, so the announced guards apply again.
+    void accept_lost_guards(Instant now);
     /// Takes the machines that an operator has removed with `force-leave`, each with a Unix time.
     /// Their sites without a guard end, unless they were announced after that time. If the cluster
     /// has not reported such a machine since the restart, MissingBackend follows at once.
@@ -173,6 +175,9 @@ class Registry {
     [[nodiscard]] const RoutingTable& table() const;
     [[nodiscard]] RoutingMemory memory() const;
     [[nodiscard]] const OptionChanges& changes() const;
+    [[nodiscard]] const std::optional<LostGuards>& lost_guards() const;
+    /// Returns the sites that reject all clients because of lost_guards().
+    [[nodiscard]] const std::vector<std::string>& weakened_sites() const;
     /// Returns the changes on these hosts that the member may announce, or nothing if the cluster
     /// has not reported the member yet.
     [[nodiscard]] std::optional<std::vector<OptionChange>> changes_for(

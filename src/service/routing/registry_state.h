@@ -78,6 +78,9 @@ struct Registry::State {
     std::map<std::string, std::int64_t> forgotten;
     std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.
     bool is_restored = false;
+    std::optional<LostGuards> lost_guards;
+    RoutingTable served_before_loss;
+    std::vector<std::string> weakened_sites;
     std::vector<std::string> unused_rules;
     std::map<std::string, SiteKey> missing_logins;
     RoutingTable table;

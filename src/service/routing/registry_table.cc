@@ -120,6 +120,10 @@ void Registry::State::rebuild() {
     RoutingTable next =
         build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
     close_conflicts(next, sites.changes());
+    if (lost_guards) {
+        weakened_sites =
+            close_weakened(next, served_before_loss, lost_guards->since, sites.changes());
+    }
     close_unfetched(next, build, announced);
     settle_logins(next, build, announced);
     for (Application& closed : next.closed) remove_foreign(foreign, closed);
@@ -545,7 +549,26 @@ bool Registry::may_take_out(const std::string& balancer, const MaintenanceTarget
 RoutingMemory Registry::memory() const {
     return {.closed = state_->table.closed,
             .records = state_->sites.records(),
-            .failovers = state_->failovers.records()};
+            .failovers = state_->failovers.records(),
+            .lost_guards = state_->lost_guards};
+}
+
+void Registry::accept_lost_guards(Instant now) {
+    State& state = *state_;
+    advance(state.latest, now);
+    state.lost_guards.reset();
+    state.served_before_loss = {};
+    state.weakened_sites.clear();
+    ++state.policy_revision;
+    state.rebuild();
+}
+
+const std::optional<LostGuards>& Registry::lost_guards() const {
+    return state_->lost_guards;
+}
+
+const std::vector<std::string>& Registry::weakened_sites() const {
+    return state_->weakened_sites;
 }
 
 std::uint64_t Registry::records_revision() const {

@@ -22,6 +22,11 @@
 
 namespace scrimp::service {
 
+static void visit_fields(StructFields& json, LostGuards& lost) {
+    json.required("since", lost.since);
+    json.required("record", lost.record, any_text);
+}
+
 static void visit_fields(StructFields& json, SnapshotStamp& stamp) {
     json.optional("at", stamp.at);
     json.optional("cluster", stamp.cluster);
@@ -108,6 +113,14 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
         routing.closed.push_back(place_of(*application));
         read_reservation(entry, *application, routing.records);
     }
+    if (const Json* const lost = find_member(memory, "lost-guards")) {
+        routing.lost_guards = read_struct<LostGuards>(*lost);
+        unreadable += routing.lost_guards ? 0U : 1U;
+        routing.lacks_changes = !routing.lost_guards;
+    }
+    if (const Json* const changes = find_member(memory, "changes"))
+        routing.lacks_changes |=
+            !changes->is_array() || changes->size() > routing.records.changes.size();
     routing.is_incomplete = unreadable > 0;
     routing.failovers = read_failovers(memory);
     for (const Json& entry : list_at(memory, "file-values")) {
@@ -197,6 +210,7 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     if (!routing.closed.empty()) memory["closed"] = closed_to_json(routing.closed);
     write_site_records(memory, routing.records);
     write_failovers(memory, routing.failovers);
+    if (routing.lost_guards) memory["lost-guards"] = struct_json(*routing.lost_guards);
     for (const FileValue& each : routing.file_values)
         memory["file-values"].push_back(struct_json(each));
     return json_text(memory) + "\n";

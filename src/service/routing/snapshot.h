@@ -17,6 +17,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,7 @@
 #include "service/application/options_json.h"
 #include "service/routing/change_recorder.h"
 #include "service/routing/failover_record.h"
+#include "service/routing/lost_guards.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
 
@@ -60,6 +62,8 @@ struct RoutingMemory {
     bool is_incomplete = false;  ///< Stored sites or rules could not be read.
     std::vector<FailoverRecord> failovers{};
     std::vector<FileValue> file_values{};  ///< See ChangeRecorder::values().
+    bool lacks_changes = false;  ///< Stored changes could not be read, or there is no file.
+    std::optional<LostGuards> lost_guards{};
 };
 
 /// Both are empty in a snapshot of an earlier version.

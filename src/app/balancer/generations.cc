@@ -1,0 +1,154 @@
+#include "app/balancer/generations.h"
+
+#include <utility>
+
+#include "plan/sites/rollback_review.h"
+#include "problems/node_kinds.h"
+#include "proxy/generator/input_note.h"
+#include "proxy/generator/line_diff.h"
+#include "service/routing/guards.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+Problem lost_pin_problem() {
+    return {&problems::pin_lost, "",
+            "The files that record a rollback are missing or damaged, so the balancer applies new "
+            "changes again.",
+            "Run `scrimplb config rollback` to pin an earlier configuration, or `scrimplb config "
+            "unpin` to accept the current one."};
+}
+
+}  // namespace
+
+Generations::Generations(ConfigHistory& history, RegistryDriver& routes, ProxyDriver& proxy,
+                         OpeningLog& openings, Switch perform_switch)
+    : history_(history),
+      routes_(routes),
+      proxy_(proxy),
+      openings_(openings),
+      switch_(std::move(perform_switch)),
+      restorer_(proxy.generator(), history,
+                {.options = [this]() -> const proxy::RenderOptions& { return proxy_.options(); },
+                 .activate =
+                     [this](const std::string& name, const std::string& text) {
+                         switch_([&] { proxy_.pin(name, text); });
+                     }}) {}
+
+void Generations::begin() {
+    if (!history_.lost_pin().empty())
+        return runtime::log_error(as_sentence(history_.lost_pin()) + " " + lost_pin_problem().fix);
+    const std::string name = history_.pinned();
+    if (name.empty()) return;
+    const auto text = history_.text_of(*history_.find(name));
+    if (!text)
+        return runtime::log_warning("cannot read the pinned generation: " + text.error().message);
+    runtime::log_warning(
+        "generation " + name +
+        " is pinned: changes are not applied until you run 'scrimplb config unpin'");
+    proxy_.pin(name, *text);
+    restorer_.renew(*history_.find(name));
+}
+
+void Generations::pin(std::string_view name, bool drop_guards, Pinned pinned, Reviewed reviewed) {
+    const auto generation = history_.find(name);
+    if (!generation) return pinned(generation);
+    history_.read(*generation,
+                  [this, generation = *generation, drop_guards, pinned = std::move(pinned),
+                   reviewed = std::move(reviewed)](const auto& texts) {
+                      if (!texts) return pinned(tl::unexpected(texts.error()));
+                      pin(generation, *texts, drop_guards, pinned, reviewed);
+                  });
+}
+
+void Generations::pin(const Generation& generation, const GenerationTexts& texts, bool drop_guards,
+                      const Pinned& pinned, const Reviewed& reviewed) {
+    const plan::RollbackReview review =
+        plan::review_rollback(routes_.registry(), generation.name, texts.guards);
+    const std::string& lost = review.lost;
+    const bool proceeds = !reviewed || reviewed(review.access);
+    if (!lost.empty() && !drop_guards) {
+        return pinned(fail(lost + ". `scrimplb config rollback " + generation.name +
+                           " --drop-guards` rolls back anyway"));
+    }
+    if (!proceeds) return pinned(restorer_.check(generation, texts));
+    if (lost.empty()) return restorer_.restore(generation, texts, pinned);
+    const auto report_openings = [this, lost, guards = texts.guards,
+                                  pinned](const Result<Generation>& restored) {
+        if (restored) {
+            runtime::log_warning("rollback with --drop-guards: " + lost);
+            openings_.handle_rollback(
+                service::parse_guard_record(guards).value_or(service::RoutingTable()));
+        }
+        pinned(restored);
+    };
+    restorer_.restore(generation, texts, report_openings);
+}
+
+void Generations::unpin(ConfigHistory::Kept unpinned) {
+    const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
+    // An operator who only ends a rollback must not accept weaker guards by accident.
+    if (history_.pinned().empty() && routes_.registry().lost_guards()) {
+        runtime::log_info("the loss of guards is accepted: the announced guards apply");
+        routes_.accept_lost_guards();
+        if (!is_pinned) return unpinned({});
+    }
+    if (!is_pinned) return unpinned(fail("no generation is pinned"));
+    history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {
+        if (!kept) return unpinned(kept);
+        runtime::log_info("unpinned: the latest configuration is applied");
+        switch_([this] { proxy_.unpin(); });
+        unpinned(kept);
+    });
+}
+
+void Generations::show(std::string_view name, const Shown& shown) {
+    if (name.empty()) return shown(render(routes_.registry().table(), proxy_.options()));
+    const auto generation = history_.find(name);
+    if (!generation) return shown(tl::unexpected(generation.error()));
+    history_.read(*generation, [shown](const Result<GenerationTexts>& texts) {
+        if (!texts) return shown(tl::unexpected(texts.error()));
+        shown(std::string(proxy::without_input_note(texts->text)));
+    });
+}
+
+void Generations::show_difference(std::string_view from, const std::string& to,
+                                  const Shown& shown) {
+    // A prefix of a name will do, and the heading has all of it.
+    const auto full_name = [this](std::string_view name) {
+        const auto generation = history_.find(name);
+        return name.empty() ? "next" : generation ? generation->name : std::string(name);
+    };
+    const std::string old_name = full_name(from);
+    const std::string new_name = full_name(to);
+    if (from.empty()) return shown(tl::unexpected(history_.find(from).error()));
+    show(from, [=, this](const Result<std::string>& before) {
+        if (!before) return shown(before);
+        show(to, [=, before = *before](const Result<std::string>& after) {
+            shown(after ? proxy::line_diff(old_name, before, new_name, *after) : after);
+        });
+    });
+}
+
+Result<std::string> Generations::render_without_secrets() const {
+    proxy::RenderOptions options = proxy_.options();
+    if (!options.template_text.empty())
+        return fail("secrets cannot be redacted from a configuration that uses a custom template");
+    if (options.automatic_https) options.automatic_https->email.clear();
+    return render(service::without_secrets(routes_.registry().table()), options);
+}
+
+std::vector<Problem> Generations::problems() const {
+    if (history_.lost_pin().empty()) return {};
+    return {lost_pin_problem()};
+}
+
+Result<std::string> Generations::render(const service::RoutingTable& table,
+                                        const proxy::RenderOptions& options) const {
+    return proxy_.generator().render(table, options).map([](proxy::Rendered rendered) {
+        return std::move(rendered.text);
+    });
+}
+
+}  // namespace scrimp::app
