@@ -186,8 +186,8 @@ Result<std::string> RegistryDriver::release(const std::string& subject, bool is_
     const bool released = registry_.release(runtime::now(), subject);
     run_actions();
     const std::string name = "'" + shown(subject) + "'";
-    const std::string done = name + " is released: its sites without a backend are forgotten, " +
-                             "and access rules of backends that are gone no longer apply";
+    std::string done = name + " is released: its sites without a backend are forgotten, " +
+                       "and access rules of backends that are gone no longer apply";
     if (released) return done;
     const auto obstacle =
         service::release_obstacle(registry_.statuses(), subject, [this](const std::string& member) {
@@ -229,9 +229,10 @@ void RegistryDriver::arm_timer() {
 
 std::vector<Problem> RegistryDriver::problems() const {
     std::vector<Problem> all;
-    if (registry_.lost_guards())
+    if (registry_.lost_guards()) {
         all.push_back(
             admin::lost_guards_problem(registry_.weakened_sites(), start_.awaits_operator()));
+    }
     if (monitor_.guarded() > 0) {
         all.push_back(
             {&problems::backends_unreachable, "",

@@ -19,9 +19,10 @@ std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const Mac
     const auto previous = std::ranges::find(facts.applications, edit.path, &LocalApplication::path);
     const bool has_file = previous != facts.applications.end();
     std::vector<PlacedChange> placed;
-    for (const service::Domain& domain : typed.domains)
+    for (const service::Domain& domain : typed.domains) {
         std::ranges::move(changes_of(typed, domain.text(), facts.changes),
                           std::back_inserter(placed));
+    }
     ApplicationFile file = edit.contents;
     std::vector<service::OverruledOption> kept;
     for (const PlacedChange& each : placed) {

@@ -179,7 +179,7 @@ void read_check_headers(const Setting& key, CheckReading& check) {
         const Result<std::string> text = read_text(value);
         const std::string fault = text ? header_fault(name, *text) : text.error().message;
         if (!fault.empty()) {
-            fields.refuse_below("headers", name + ": " + fault);
+            fields.refuse_below("headers", std::string(name).append(": ").append(fault));
         } else if (name != "host") {
             check.headers.push_back({with_capitals(name), *text});
         } else if (!check.host.empty() && check.host != *text) {
