@@ -165,8 +165,8 @@ class Changes(SharedCase):
         b1 = self.join("b1")
         self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
         for flags in ([], ["--all-backends"]):
-            self.scrimplb(b1, "serve", WEB, "8080", "--basic-auth", user("old"), "--force", *flags,
-                          status=DEGRADED)
+            self.assertIn("superseded", self.scrimplb(
+                b1, "serve", WEB, "8080", "--basic-auth", user("old"), "--force", *flags))
             self.assertEqual(self.accepted(), ["new"])
             self.assertIn(user("new"),
                           pathlib.Path(self.directory, "apps-b1", f"{WEB}.json").read_text())
@@ -313,10 +313,12 @@ class Changes(SharedCase):
         self.scrimplb(b1, "unserve", WEB)
         self.scrimplb(b2, "set", f"{WEB}/private", "compression", "false")
         self.scrimplb(b2, "set", f"{WEB}/private", "allow", OFFICE)
-        self.assertIn(f"`scrimplb release {WEB}/`",
-                      self.scrimplb(b2, "unset", f"{WEB}/private", "allow", status=FAILED))
+        unset = ("unset", f"{WEB}/private", "allow")
+        self.assertRegex(self.scrimplb(b2, *unset, status=FAILED),
+                         f"`scrimplb release {WEB}/`.* Then repeat this command")
         self.assertEqual(self.lb.get(path="/private", headers=login("old")).status, 403)
         self.scrimplb(self.lb, "release", f"{WEB}/")
+        self.scrimplb(b2, *unset)
         wait_until(lambda: self.lb.get(path="/private", headers=login("old")).status == 200,
                    PATIENCE, "the path opens")
 

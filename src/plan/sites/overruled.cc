@@ -68,8 +68,12 @@ Result<void> check_not_overruled(const Selection& selection,
         const bool is_label =
             option.changed.starts_with("on " + machine + " at ") &&
             selection.instances.front()->source == LocalApplication::Source::Container;
-        if (is_there && options.contains(option.key) && !is_label)
-            return fail((selection.is_inner ? source_of_rule(each, all) : each).sentence);
+        if (!is_there || !options.contains(option.key) || is_label) continue;
+        // The command is undone, so removing the balancer's rule is not enough.
+        const bool is_rule =
+            option.changed.empty() && option.machines.empty() && !option.is_closed_by_loss;
+        return fail((selection.is_inner ? source_of_rule(each, all) : each).sentence +
+                    (is_rule ? ". Then repeat this command" : ""));
     }
     return {};
 }
