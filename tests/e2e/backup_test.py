@@ -4,12 +4,10 @@ import re
 import unittest
 
 from harness.homes import VPS
-from harness.pages import blocks_of, section_of
+from harness.pages import blocks_of, command_of, section_of
 from harness.process import run
 from harness.site_case import BALANCER, DOMAIN
 from tunnel_setup_test import PHOTOS, TunnelCase
-
-HEADING = ("upgrading.md", "Backup and restore")
 
 
 class Packages(TunnelCase):
@@ -33,7 +31,7 @@ class Packages(TunnelCase):
         self.type(old, f"echo sesame | scrimplb set {DOMAIN} basic-auth ann")
         identity = self.identity_of(old)
         old.systemctl("restart", "scrimplb")
-        self.type(old, "mkdir -m 700 /root/backup")
+        self.type(old, command_of("upgrading.md", "mkdir"))
         self.run_on(old, backup)
         old.unplug()
         for name in ("scrimplb", "scrimplb-tunnel"):
@@ -45,7 +43,7 @@ class Packages(TunnelCase):
             if old.root.file(f"/root/{name}").exists():
                 run("cp", "-a", old.root.file(f"/root/{name}"), new.root.file("/root"))
         self.run_application(new, address="127.0.0.1")
-        stop, _, set_up = blocks_of(*HEADING)[1]
+        stop, _, set_up = blocks_of("upgrading.md", "Backup and restore")[1]
         for command in (stop, restore, change, set_up):
             self.run_on(new, command)
         self.wait_for("the shop", lambda: self.visit(VPS, f"ann:sesame@{DOMAIN}"))
@@ -58,14 +56,16 @@ class Packages(TunnelCase):
 
     @staticmethod
     def commands_with(tool):
-        return re.search(f"`({tool} .*)` . `({tool} .*)`", section_of(*HEADING)).groups()
+        section = section_of("upgrading.md", "Backup and restore")
+        return re.search(f"`({tool} .*)` . `({tool} .*)`", section).groups()
 
     def test_tar(self):
-        (backup,), (_, restore, _) = blocks_of(*HEADING)
+        (backup,), (_, restore, _) = blocks_of("upgrading.md", "Backup and restore")
         self.restore_on_a_new_machine(backup, restore)
 
     def test_cp(self):
-        self.restore_on_a_new_machine(*self.commands_with("cp"))
+        self.restore_on_a_new_machine(command_of("upgrading.md", "cp -r --parents"),
+                                      command_of("upgrading.md", "cp -r /root"))
 
     def test_rsync_of_a_copy_that_another_user_owns(self):
         folders = "/etc/scrimplb /var/lib/scrimplb*"

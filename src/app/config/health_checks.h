@@ -8,9 +8,9 @@
 namespace scrimp::app {
 
 using service::check_of;
-using service::Checks;
 using service::read_health_check;
 using service::usual_check;
+using Checks = service::Checks;
 
 /// How long a draining backend waits for the balancers.
 struct DrainConfig {
