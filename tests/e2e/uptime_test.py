@@ -91,7 +91,7 @@ class Events(UptimeCase):
             path.unlink()
             path.mkdir()
         recent = self.lb.verb("events", "--since", "2d")
-        self.assertIn("may be incomplete", recent.stderr)
+        self.assertRegex(recent.stdout, "The history of .* is incomplete: .* is a folder")
         self.assertIn("starts as", recent.stdout)
 
 
