@@ -63,8 +63,13 @@ serve_application() {
     local flag
     sleep 2 # Most applications need a moment, and the next attempt would take longer.
     flag=$(deployment_flag)
-    serve_site ${flag:+"$flag"} --dry-run
-    serve_site ${flag:+"$flag"}
+    if [ "$flag" = --all-backends ]; then
+        serve_site --all-backends --dry-run
+        serve_site --all-backends
+    else
+        serve_site --dry-run
+        serve_site
+    fi
 }
 
 application_state() {
