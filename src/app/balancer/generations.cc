@@ -89,10 +89,10 @@ void Generations::pin(const Generation& generation, const GenerationTexts& texts
 void Generations::unpin(ConfigHistory::Kept unpinned) {
     const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
     // An operator who only ends a rollback must not accept weaker guards by accident.
-    if (history_.pinned().empty() && routes_.registry().lost_guards()) {
+    if (!is_pinned && routes_.registry().lost_guards()) {
         runtime::log_info("the loss of guards is accepted: the announced guards apply");
         routes_.accept_lost_guards();
-        if (!is_pinned) return unpinned({});
+        return unpinned({});
     }
     if (!is_pinned) return unpinned(fail("no generation is pinned"));
     history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {

@@ -36,7 +36,7 @@ class Generations {
     /// present guards without `drop_guards`. `reviewed` first receives the access changes. If it
     /// returns false, nothing is pinned, and `pinned` reports whether the rollback would begin.
     void pin(std::string_view name, bool drop_guards, Pinned pinned, Reviewed reviewed = nullptr);
-    /// Ends a rollback. Without one, it accepts the loss of a pin or of guards, or fails.
+    /// Ends a rollback or accepts the loss of its pin. Otherwise, it accepts lost guards or fails.
     void unpin(ConfigHistory::Kept unpinned);
 
     /// Shows the text of a generation, or that of the present table if the name is empty.
