@@ -67,8 +67,7 @@ inline constexpr ProblemKind guards_lost{
     "revoked. A site that would be less protected than before rejects all clients. If the earlier "
     "guards are unknown, the proxy keeps its whole configuration. Check each site with `scrimplb "
     "set SITE` on a backend, and set any guard that is missing. Then run `scrimplb config unpin` "
-    "on "
-    "the balancer."};
+    "on the balancer."};
 
 inline constexpr ProblemKind name_conflict{"name-conflict", ProblemSeverity::Warning,
                                            "Two machines have the same node name",

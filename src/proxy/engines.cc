@@ -8,6 +8,7 @@
 #include "proxy/caddy/logs.h"
 #include "proxy/caddy/route.h"
 #include "proxy/custom/template.h"
+#include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/haproxy/backend.h"
@@ -145,6 +146,7 @@ bool shows_guards(std::string_view generator, std::string_view text) {
         {"caddy", R"("http_basic")"},
         {"caddy", "{http.vars.scrimp_user_0}"},
     });
+    if (text.find(closed_guards_mark) != std::string_view::npos) return true;
     return std::ranges::any_of(signs, [&](const auto& sign) {
         return sign.first == generator && text.find(sign.second) != std::string_view::npos;
     });

@@ -163,6 +163,10 @@ TEST(Engines, show_a_guard_in_their_text_only_if_they_enforce_one) {
             }
         }
         EXPECT_GE(guarded, 5U) << name;
+        const auto closed = engine.render(
+            {.routes = {}, .has_closed_guards = true},
+            {.tls_chain_path = "/c.pem", .tls_key_path = "/c.pem", .target_path = "/t"});
+        EXPECT_TRUE(shows_guards(name, closed.value().text)) << name;
     }
 }
 

@@ -10,7 +10,7 @@ import unittest
 
 from harness.capabilities import as_packaged
 from harness.case import WEB
-from harness.fleet import FAILED, OFFICE, PATIENCE, WELL, in_network
+from harness.fleet import FAILED, OFFICE, PATIENCE, WELL, in_network, site
 from harness.wait import wait_until
 from shared_options_test import PASSWORDS, SharedCase, login, user
 
@@ -144,10 +144,10 @@ class EveryFile(RevokedCase):
 
 
 class LostGuards(RevokedCase):
-    def lose(self, pattern):
+    def lose(self, *patterns):
         self.lb.stop()
         self.forget_on_backend()
-        for path in self.state.rglob(pattern):
+        for path in [path for each in patterns for path in self.state.rglob(each)]:
             if path.is_file():
                 path.unlink()
         self.lb.start()
@@ -170,7 +170,7 @@ class LostGuards(RevokedCase):
                       self.scrimplb(self.b2, "set", WEB, "allow", OFFICE, status=FAILED))
         self.scrimplb(self.b2, "set", WEB, "basic-auth", user("third"))
         self.assertEqual(self.admitted(), ["third"])
-        self.lb.must("config", "unpin")
+        self.assertIn("loss of guards is accepted", self.lb.must("config", "unpin"))
         self.lb.crash()
         self.lb.start()
         self.wait_rolled_out()
@@ -190,9 +190,46 @@ class LostGuards(RevokedCase):
         self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
         self.assertNotIn("guards-lost", self.lb.codes())
 
+    def test_a_site_without_a_backend_stays_closed(self):
+        self.b2.stop()
+        self.lb.wait_answer(503)
+        self.lose("*")
+        self.lb.wait_problem("guards-lost", "keeps its configuration")
+        self.assertIn("config unpin", self.b2.must("reload", status=FAILED))
+        self.assertEqual(self.admitted(), [])
+        self.lb.must("config", "unpin")
+        self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
+
+    def test_ending_a_lost_rollback_does_not_accept_lost_guards(self):
+        self.lose("*.members.json", "index.json")
+        self.lb.wait_problem("pin-lost")
+        self.lb.wait_problem("guards-lost", WEB)
+        self.assertIn("unpinned", self.lb.must("config", "unpin"))
+        self.assertEqual(self.admitted(), [])
+        self.assertIn(f"less protected than before: {WEB}", self.lb.must("config", "unpin"))
+        self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
+
+    def test_a_second_balancer_returns_the_lost_guards(self):
+        self.balancer("lb2").wait_answer(200, source=OFFICE, headers=login("new"))
+        self.lose("*.members.json")
+        self.lb.wait_answer(200, source=OFFICE, headers=login("new"))
+        self.assertEqual(self.admitted(), ["new"])
+
+    def test_a_standby_does_not_open_the_site(self):
+        self.lose("*.members.json")
+        self.backend("b3", site(standby=True, name=WEB))
+        self.wait_together()
+        self.b2.stop()
+        wait_until(lambda: self.lb.upstreams().get("b3", {}).get("in_rotation"), PATIENCE,
+                   "the standby takes over")
+        self.lb.must("reload")
+        self.assertEqual(self.admitted(), [])
+
     def test_a_balancer_without_guards_starts_afresh_by_itself(self):
         for key in ("allow", "basic-auth"):
             self.scrimplb(self.b2, "unset", WEB, key)
+        self.b2.stop()
+        self.lb.wait_answer(503)
         self.lose("*")
         self.wait_rolled_out()
         self.assertNotIn("guards-lost", self.lb.codes())

@@ -140,12 +140,12 @@ void roll_back(boost::asio::io_context& loop, Generations& generations, Deliveri
 
 void unpin(boost::asio::io_context& loop, Generations& generations, Deliveries& deliveries,
            const Reply& reply) {
-    generations.unpin([&loop, &deliveries, reply](const Result<void>& unpinned) {
+    generations.unpin([&loop, &deliveries, reply](const Result<std::string>& unpinned) {
         if (!unpinned) return reply->send(admin::problem(409, unpinned.error().message));
         await_delivery(loop, AdminProgress(reply),
                        {.parts = {deliveries.watch(), deliveries.watch_storage()},
                         .done = "unpinned",
-                        .success = [] { return "unpinned: the latest configuration is applied"; }});
+                        .success = [done = *unpinned] { return done; }});
     });
 }
 

@@ -11,6 +11,7 @@
 #include "runtime/loop/loop_test.h"
 #include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
+#include "service/application/option_rows.h"
 #include "service/queries/list_fixture_test.h"
 #include "text/json.h"
 
@@ -196,6 +197,27 @@ TEST_F(FirstTable, reports_dropped_guards_only_for_a_rollback_that_succeeds) {
     std::filesystem::remove_all(index);
     ASSERT_TRUE(pin(unguarded, true));
     EXPECT_EQ(balancer_->openings().alerts().size(), 1U);
+}
+
+TEST_F(FirstTable, waits_after_a_loss_of_state_if_its_template_has_a_guard) {
+    config_.state_dir = directory_;
+    config_.load_balancer_config.generator = "custom";
+    config_.load_balancer_config.render.template_text = "{{generation}}";
+    const auto awaits_operator = [this] {
+        balancer_.reset();
+        balancer_ =
+            Balancer::open(loop_, files_, config_, std::nullopt, budget_, {.lacks_changes = true})
+                .value();
+        return balancer_->routes().start().awaits_operator();
+    };
+    put("running");
+    EXPECT_FALSE(awaits_operator());  // Another program has written the text.
+    ASSERT_TRUE(runtime::write_file(proxy::last_good_path(directory_ + "/target"), "running"));
+    EXPECT_TRUE(awaits_operator());
+    service::for_each_guard([this](const auto& row) {
+        config_.load_balancer_config.policy.unheeded.push_back(row.key);
+    });
+    EXPECT_FALSE(awaits_operator());
 }
 
 TEST_F(FirstTable, needs_a_target_that_can_be_read) {

@@ -86,20 +86,25 @@ void Generations::pin(const Generation& generation, const GenerationTexts& texts
     restorer_.restore(generation, texts, report_openings);
 }
 
-void Generations::unpin(ConfigHistory::Kept unpinned) {
+void Generations::unpin(Shown unpinned) {
     const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
     // An operator who only ends a rollback must not accept weaker guards by accident.
     if (!is_pinned && routes_.registry().lost_guards()) {
-        runtime::log_info("the loss of guards is accepted: the announced guards apply");
+        const std::vector<std::string>& closed = routes_.registry().weakened_sites();
+        const std::string done =
+            "the loss of guards is accepted: each site has the guards that its backends announce" +
+            (closed.empty() ? "" : "; now less protected than before: " + shortened_list(closed));
+        runtime::log_info(done);
         routes_.accept_lost_guards();
-        return unpinned({});
+        return unpinned(done);
     }
     if (!is_pinned) return unpinned(fail("no generation is pinned"));
     history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {
-        if (!kept) return unpinned(kept);
-        runtime::log_info("unpinned: the latest configuration is applied");
+        if (!kept) return unpinned(tl::unexpected(kept.error()));
+        const std::string done = "unpinned: the latest configuration is applied";
+        runtime::log_info(done);
         switch_([this] { proxy_.unpin(); });
-        unpinned(kept);
+        unpinned(done);
     });
 }
 

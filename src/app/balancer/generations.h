@@ -37,7 +37,8 @@ class Generations {
     /// returns false, nothing is pinned, and `pinned` reports whether the rollback would begin.
     void pin(std::string_view name, bool drop_guards, Pinned pinned, Reviewed reviewed = nullptr);
     /// Ends a rollback or accepts the loss of its pin. Otherwise, it accepts lost guards or fails.
-    void unpin(ConfigHistory::Kept unpinned);
+    /// `unpinned` receives a sentence that says what was done.
+    void unpin(Shown unpinned);
 
     /// Shows the text of a generation, or that of the present table if the name is empty.
     void show(std::string_view name, const Shown& shown);

@@ -6,9 +6,21 @@
 #include "proxy/generator/input_note.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "service/application/option_rows.h"
 #include "service/routing/guards.h"
 
 namespace scrimp::app {
+namespace {
+
+/// Returns false for a custom template that implements no guard.
+bool can_enforce_guards(const service::RoutingPolicy& policy) {
+    bool can_enforce = false;
+    service::for_each_guard(
+        [&](const auto& row) { can_enforce |= std::ranges::count(policy.unheeded, row.key) == 0; });
+    return can_enforce;
+}
+
+}  // namespace
 
 service::StartFacts read_start_facts(const Config& config, const FoundConfigs& found,
                                      const ConfigHistory& history) {
@@ -28,10 +40,14 @@ service::StartFacts read_start_facts(const Config& config, const FoundConfigs& f
     const std::vector<Generation>& kept = history.generations();
     const auto known = std::ranges::find(kept, generation, &Generation::name);
     facts.proxy_has_latest_generation = !kept.empty() && known == kept.begin();
-    facts.is_record_outdated = !generation.empty() && known == kept.end();
+    // Without its index, the history does not know which of its generations is the latest.
+    facts.is_record_outdated =
+        known == kept.end() && (!generation.empty() || !history.lost_pin().empty());
+    // The Go program keeps no last good text, and has no guards.
+    const bool is_ours = !kept.empty() || found.last_good.has_value();
     facts.may_have_served_guards =
         generation.empty()
-            ? !kept.empty()
+            ? is_ours && can_enforce_guards(config.load_balancer_config.policy)
             : proxy::shows_guards(generator.name, proxy::without_input_note(installed));
     if (kept.empty()) return facts;
     const Generation& served = known == kept.end() ? kept.front() : *known;

@@ -121,7 +121,7 @@ void record_state_files(const std::string& directory, const std::string& node_na
     const std::string text = json_text(struct_json(std::move(inventory))) + "\n";
     if (runtime::read_file(own_path, text.size()).value_or("") == text) return;
     if (const Result<void> written = runtime::replace_file(own_path, text); !written)
-        runtime::log_debug(written.error().message);
+        runtime::log_warning(written.error().message + "; deleted files cannot be detected");
 }
 
 std::vector<std::string> find_damaged_files(const std::string& directory) {

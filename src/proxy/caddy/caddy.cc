@@ -93,6 +93,7 @@ class CaddyRenderer {
                                              json_string(admin_address())));
         write_caddy_logs(json_, options_);
         json_.begin_object("apps");
+        if (table_.has_closed_guards) json_.field("@id", closed_guards_mark);
         json_.raw_field("tls", tls_app_);
         json_.begin_object("http");
         json_.raw_field("grace_period", caddy_grace_period);

@@ -191,6 +191,9 @@ inline constexpr std::string_view removed_beginning = "X-Forwarded";
 /// variable for all of these.
 [[nodiscard]] std::vector<std::string> spellings_of(std::string_view name);
 
+/// Every proxy's configuration contains this word if RoutingTable::has_closed_guards is set.
+inline constexpr std::string_view closed_guards_mark = "scrimp-closed-sites-have-guards";
+
 // The 503 page that an application or the operator wrote.
 
 /// 16 hexadecimal digits for names in a configuration. Only somebody who writes two pages could

@@ -146,6 +146,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         table.closed.push_back(*std::move(application));
         return true;
     }
+    if (key == "closed-guards") return table.has_closed_guards = true;
     if (key == "away") return read_domains(value, options.away);
     if (key == "foreign") return read_domains(value, options.foreign);
     if (key == "fallback") return certificates.read_fallback(value, options);
@@ -211,6 +212,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     }
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));
+    if (table.has_closed_guards) add("closed-guards", "");
     add("away", domain_words(options.away));
     if (!options.foreign.empty()) add("foreign", domain_words(options.foreign));
     if (options.certificates) {

@@ -121,6 +121,7 @@ class HaproxyRenderer {
         text_.line("# Written by Scrimp LB and overwritten with the next change: do not edit.");
         line_of_generation(generation_words, ".");
         write_haproxy_fallback(text_, options_);
+        if (table_.has_closed_guards) text_.line(fmt::format("# {}", closed_guards_mark));
         text_.blank();
         text_.line("# Not comments: HAProxy reads these lines as a map.");
         line_of_generation(fmt::format(" {} ", haproxy_generation_key), "");

@@ -108,6 +108,7 @@ class Renderer {
         tls_.write_facts(text_);
         write_away(text_, away_);
         write_closed_note(text_, index_.closed());
+        if (table_.has_closed_guards) text_.line(fmt::format("# {}", closed_guards_mark));
         text_.blank();
         write_reading_guide(text_);
         write_variables(text_, options_, plain_domains_);

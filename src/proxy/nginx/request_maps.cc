@@ -1,6 +1,9 @@
 #include "proxy/nginx/request_maps.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "proxy/generator/defaults.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -269,6 +269,7 @@ std::string nginx_input_note(std::string_view text) {
     if (!has("\ngeo $scrimp_local")) return "";
     RenderOptions options;
     auto table = TextReader(text).read(options.https_port).value_or(service::RoutingTable());
+    table.has_closed_guards = has(fmt::format("\n# {}\n", closed_guards_mark));
     options.ipv6 = has("listen [::]:");
     for (const auto& [version, line] :
          {std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),

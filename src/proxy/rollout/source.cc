@@ -1,9 +1,11 @@
 #include "proxy/rollout/source.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "proxy/generator/input_note.h"
+#include "service/application/access_control.h"
 #include "service/routing/places.h"
 
 namespace scrimp::proxy::rollout {
@@ -27,6 +29,12 @@ service::RoutingTable Source::to_table() const {
     copy.routes.reserve(routes.size());
     for (const service::Route* route : routes) copy.routes.push_back(*route);
     copy.closed = closed;
+    copy.has_closed_guards =
+        table->has_closed_guards ||
+        std::ranges::any_of(table->routes, [this](const service::Route& route) {
+            return service::has_guard(*route.application.options) &&
+                   !std::ranges::binary_search(routes, &route);
+        });
     return copy;
 }
 

@@ -137,7 +137,13 @@ void Registry::State::rebuild() {
     });
     find_unused_rules(build.used_rules);
     report(build.refusals.take());
-    if (next.routes == table.routes && next.closed == table.closed) return;
+    const bool has_closed_guards = std::ranges::any_of(next.closed, [this](const auto& place) {
+        return std::ranges::any_of(SiteKey::all_of(place),
+                                   [this](const SiteKey& site) { return sites.has_rule(site); });
+    });
+    if (std::exchange(table.has_closed_guards, has_closed_guards) == has_closed_guards &&
+        next.routes == table.routes && next.closed == table.closed)
+        return;
     table.routes = std::move(next.routes);
     table.closed = std::move(next.closed);
     ++table.revision;

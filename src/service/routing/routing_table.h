@@ -61,6 +61,9 @@ struct RoutingTable {
     /// Applications that claim places but have no route, each as place_of() returns it. No other
     /// application gets their requests (service/routing/places.h).
     std::vector<Application> closed{};
+    /// A closed site has a guard. The proxy's configuration notes that, so that a balancer which
+    /// has lost its state does not reopen the site without the guard.
+    bool has_closed_guards = false;
 };
 
 }  // namespace scrimp::service
