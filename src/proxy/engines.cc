@@ -106,6 +106,7 @@ std::span<const Generator> generators() {
                   .expects_local_proxy_protocol = true,
                   .packaged_target = "scrimplb.conf",
                   .packaged_stream_target = "scrimplb.stream",
+                  .confuses_underscores = true,
                   .marks_long_lived = true},
     };
     return rows;

@@ -78,6 +78,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {standby, {"true"}},
         {concurrency_limit, {"20"}},
         {backend_keepalive, {"false"}},
+        {underscore_headers, {"true"}},
         {cors_origins, {R"(["https://b.example"])", R"(["*"])"}},
     };
     return ways;

@@ -5,7 +5,7 @@ the real proxy. SCRIMP_ENGINE names it.
 import json
 import unittest
 
-from harness.request_case import CLIENT, ENGINE, FRONT, PLAIN, SITE, STRANGER, RequestCase
+from harness.request_case import CLIENT, ENGINE, FRONT, OPEN, PLAIN, SITE, STRANGER, RequestCase
 
 LIE = "6.6.6.6"
 
@@ -74,14 +74,43 @@ class Headers(RequestCase):
             self.assertEqual((told.status, json.loads(told.body)["path"]), (200, path))
 
 
+class Underscores(RequestCase):
+    API = "api.scrimp.test"
+    APPLICATIONS = {"api": {"underscore-headers": True, "request-headers": {"X-Own-Name": "ours"}}}
+    LOOK_ALIKES = [*REMOVED, "X_Request_ID", "X_Forwarded_Client-Subject"]
+
+    def test_they_arrive_but_their_look_alikes_do_not(self):
+        wanted = {"api_key": "k", "x-amz-meta-file_name": "a"}
+        own = ["X_Own-Name"] if ENGINE == "nginx" else []
+        told = self.told(wanted | dict.fromkeys(self.LOOK_ALIKES + own, LIE), host=self.API)
+        self.assertEqual({name: told.get(name) for name in wanted}, wanted)
+        self.assertEqual({name for name, value in told.items() if LIE in value}, set())
+
+    def test_the_handshake_with_that_site_brings_no_look_alike_to_another(self):
+        lies = "".join(f"{name}: {LIE}\r\n" for name in self.LOOK_ALIKES)
+        for host in (SITE, OPEN):
+            with self.cluster.client.open(self.API, self.cluster.nginx.https_port) as connection:
+                connection.sendall(
+                    f"GET / HTTP/1.1\r\n{lies}Host: {host}\r\nConnection: close\r\n\r\n".encode())
+                response = connection.makefile("rb").read().decode()
+            self.assertIn("x-real-ip", response)
+            self.assertNotIn(LIE, response)
+
+
 class BehindProxies(RequestCase):
     """What the one trusted proxy says is believed, and nobody else."""
 
     SETTINGS = {"trusted-proxies": [f"{FRONT}/32", "10.9.0.0/16"], "public-https-port": 443}
     APPLICATIONS = {"limited": {"rate-limit": "1/m"},
                     "internal": {"allow": [f"{FRONT}/32", "10.0.0.0/8"]},
-                    "blocking": {"deny": ["203.0.113.0/24"]}}
-    REFUSED = {"limited"} if ENGINE == "caddy" else set()
+                    "blocking": {"deny": ["203.0.113.0/24"]},
+                    "api": {"underscore-headers": True}}
+    REFUSED = {"caddy": {"limited"}, "nginx": {"api"}}.get(ENGINE, set())
+
+    def test_a_look_alike_of_the_proxys_header_is_not_believed(self):
+        answer = self.get(headers={"X_Forwarded_Host": LIE}, source=FRONT, host="api.scrimp.test")
+        self.assertEqual(answer.status, 503 if "api" in self.REFUSED else 200)
+        self.assertNotIn(LIE, answer.body)
 
     def test_the_client_is_the_last_address_that_is_no_trusted_proxy(self):
         for chain, client in ((f"{LIE}, 203.0.113.9", "203.0.113.9"),

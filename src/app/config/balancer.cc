@@ -401,6 +401,8 @@ void check_template(Fields& fields, Config& config) {
     if (row != nullptr && row->passthrough_fault != nullptr) {
         config.load_balancer_config.policy.passthrough_fault = row->passthrough_fault(given.render);
     }
+    config.load_balancer_config.policy.rejects_underscore_headers =
+        row != nullptr && row->confuses_underscores && !given.render.trusted_proxies.empty();
     if (row == nullptr || !row->takes_template) {
         if (given.render.template_text.empty()) return;
         fields.refuse_below(key, "template: is for the generator " +

@@ -281,6 +281,7 @@ Result<void> LiveConfig::take(Everything&& all) {
     balancer.policy.lacks = in_use.lacks;
     balancer.policy.unheeded = in_use.unheeded;
     balancer.policy.passthrough_fault = in_use.passthrough_fault;
+    balancer.policy.rejects_underscore_headers = in_use.rejects_underscore_headers;
     balancer.policy.holds_requests = in_use.holds_requests;
     balancer.policy.http_ports = in_use.http_ports;
     balancer.policy.port_without_grpc = in_use.port_without_grpc;

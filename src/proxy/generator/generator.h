@@ -113,6 +113,8 @@ struct RenderOptions {
     /// True if nginx verifies backends against the directory of backend_ca_path, instead of the
     /// file itself. See proxy/generator/backend_trust.h.
     bool uses_ca_directory = false;
+    /// nginx's generator sets this itself if a site has `underscore-headers`.
+    bool removes_look_alikes = false;
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 
@@ -254,6 +256,8 @@ struct Generator {
     std::string_view packaged_target = {};
     /// The name of `stream-target` in that folder; empty if the proxy needs no such file.
     std::string_view packaged_stream_target = {};
+    /// Whether the proxy would take `X_Forwarded_Host` for a trusted proxy's header.
+    bool confuses_underscores = false;
     /// The proxy enables TCP keepalive only towards the backends of WebSockets and event streams.
     bool marks_long_lived = false;
 };

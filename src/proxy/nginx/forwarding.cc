@@ -130,7 +130,8 @@ void write_server_defaults(Text& text, const RenderOptions& options) {
     // Answers are passed on as they come: a buffer would delay the pieces of a stream.
     text.line("proxy_buffering off;");
     for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));
-    text.line("proxy_headers_hash_bucket_size 128;");
+    text.line(
+        fmt::format("proxy_headers_hash_bucket_size {};", options.removes_look_alikes ? 512 : 128));
     write_backend_protocols(text, options, "proxy");
     text.line("proxy_http_version 1.1;");
     text.line(nginx_hide_upgrade);

@@ -94,8 +94,15 @@ class Renderer {
           plain_domains_(plain_domains(table, index_.closed(), options.http_port)),
           away_(names_away(table, options)),
           domains_(nginx_domains(table, index_)),
-          upstream_names_(upstream_names(routes_of(table))),
+          upstream_names_(nginx_upstream_names(routes_of(table))),
           sites_(table, options_, index_, upstream_names_) {
+        // nginx reads the headers before Host with the settings of the handshake's server, so every
+        // server can receive those with an underscore.
+        options_.removes_look_alikes =
+            options.trusted_proxies.empty() &&
+            std::ranges::any_of(table.routes, [](const service::Route& route) {
+                return route.application.options->underscore_headers == true;
+            });
         domains_.shared[options.https_port];  // Needed even without applications on this port.
     }
 

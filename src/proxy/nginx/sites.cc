@@ -69,6 +69,15 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
                        const NginxSiteChoice& choice) const {
     const auto rules = paths.host->rules();
     const Inherited inherited = write_inherited(text, paths);
+    const auto has_queue = [this](const service::RouteMatcher& rule) {
+        return !rule.is_closed() && queues_requests(options_, *rule.application);
+    };
+    if (std::ranges::any_of(rules, has_queue)) write_server_slot_log(text, options_);
+    const auto needs_underscores = [](const service::RouteMatcher& rule) {
+        return rule.options().underscore_headers == true;
+    };
+    if (options_.removes_look_alikes && std::ranges::any_of(rules, needs_underscores))
+        text.line("underscores_in_headers on;");
     std::vector<std::string_view> pages;
     for (const service::RouteMatcher& rule : rules) {
         write_location(text, {rule.path, rule, paths.port, pages.size(), inherited}, choice);

@@ -259,6 +259,17 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
     for (const auto& [name, value] : own) {
         text.line(fmt::format("{}_set_header {} {};", module, name, nginx_quoted(value)));
     }
+    if (!options.removes_look_alikes) return;
+    std::vector<std::string_view> names{"Content-Length", "Transfer-Encoding"};
+    names.insert(names.end(), set_headers.begin(), set_headers.end());
+    names.insert(names.end(), removed_headers.begin(), removed_headers.end());
+    for (const service::Header& each : own) names.emplace_back(each.name);
+    std::set<std::string> look_alikes;
+    for (const std::string_view name : names) {
+        const std::vector<std::string> spellings = spellings_of(lower(name));
+        look_alikes.insert(spellings.begin() + 1, spellings.end());
+    }
+    for (const std::string& name : look_alikes) write(name, "''");
 }
 
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value) {

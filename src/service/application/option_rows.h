@@ -314,6 +314,13 @@ inline constexpr std::tuple option_rows = {
               "reuse connections to the application. Turn this off if the application closes them "
               "while it runs, as gunicorn does with `--max-requests`",
               "true"},
+    OptionRow{option_key::underscore_headers, &Options::underscore_headers, codec::flag,
+              option_role::tuning, Since{8},
+              Applies(OptionScope::Site, Protocols::Http, Announced::Always, Directives::Own),
+              Shown::All,
+              "always forward [request headers with an underscore](requests.md#request-headers), "
+              "such as `api_key`",
+              "false"},
 };
 
 /// Calls `visit` with each row, in order.

@@ -144,6 +144,7 @@ struct Options {
     /// How many requests one balancer passes to the application at the same time.
     std::optional<std::uint32_t> concurrency_limit{};
     std::optional<bool> backend_keepalive{};  ///< If false, each request has its own connection.
+    std::optional<bool> underscore_headers{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -225,6 +226,7 @@ inline constexpr std::string_view spa = "spa";
 inline constexpr std::string_view standby = "standby";
 inline constexpr std::string_view concurrency_limit = "concurrency-limit";
 inline constexpr std::string_view backend_keepalive = "backend-keepalive";
+inline constexpr std::string_view underscore_headers = "underscore-headers";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -189,8 +189,9 @@ bool can_hold_requests(const Application& application) {
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                         const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
-                 passthrough_fault, holds_requests, device_networks, overrides, spoken, weights,
-                 maintenance_page, private_paths, private_directories, engine_addresses] = policy;
+                 passthrough_fault, rejects_underscore_headers, holds_requests, device_networks,
+                 overrides, spoken, weights, maintenance_page, private_paths, private_directories,
+                 engine_addresses] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);
@@ -235,6 +236,8 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
     if (passes_tls(application) && !passthrough_fault.empty()) {
         return "tls-passthrough: " + passthrough_fault;
     }
+    if (rejects_underscore_headers && application.options->underscore_headers == true)
+        return "underscore-headers: this balancer's proxy cannot combine it with trusted-proxies";
     if (auto reason = hidden_visitor_refusal(engine_addresses, *application.options)) return reason;
     if (!unheeded.empty()) {
         const std::vector<std::string_view> keys = essential_keys(*application.options);

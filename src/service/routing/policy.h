@@ -45,6 +45,7 @@ struct RoutingPolicy {
     std::uint16_t port_without_grpc = 0;
     /// Why the proxy cannot pass TLS on with this balancer's settings; empty if it can.
     std::string passthrough_fault{};
+    bool rejects_underscore_headers = false;
     /// Whether the proxy can make requests wait while a deployment restarts their application.
     bool holds_requests = false;
     /// Where other members may have devices without a node. Empty: nowhere.
