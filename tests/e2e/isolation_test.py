@@ -9,6 +9,7 @@ import socket
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.case import ClusterCase
 from harness.cluster import Cluster
@@ -26,12 +27,13 @@ WEBSOCKET = ("Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version
 
 class Server:
     """Never responds to /hang, and drops the connection for /crash. Other responses contain the
-    server's address."""
+    server's address. /brief takes a moment."""
 
     def __init__(self, address):
         self.listener = socket.create_server((address, 0), backlog=1024)
         self.address, self.port = self.listener.getsockname()
         self.waiting = []
+        self.running, self.most_running = set(), 0
         threading.Thread(target=self._accept, daemon=True).start()
 
     def _accept(self):
@@ -43,6 +45,13 @@ class Server:
     def _respond(self, connection):
         with connection, contextlib.suppress(OSError):
             request = connection.recv(65536)
+            if b"/brief" in request:
+                self.running.add(connection)
+                self.most_running = max(self.most_running, len(self.running))
+                while request.startswith(b"POST") and not request.endswith(b"end"):
+                    request += connection.recv(65536) or b"end"
+                time.sleep(0.2)
+                self.running.remove(connection)
             if b"/hang" in request:
                 self.waiting.append(connection.dup())
             elif b"/crash" not in request:
@@ -221,13 +230,48 @@ class ConcurrencyLimit(IsolationCase):
     def make_cluster(self):
         return Cluster(workers=2)
 
+    def visit_at_once(self, count, **request):
+        with ThreadPoolExecutor(count) as threads:
+            return [each.status for each in threads.map(
+                lambda _: self.cluster.get(SHOP, "/brief", **request), range(count))]
+
+    def assert_a_burst_waits(self):
+        for request in ({}, {"method": "POST", "body": b"end"}):
+            self.assertEqual(self.visit_at_once(20, **request), 20 * [200], request)
+        self.assertEqual(self.servers[0].most_running, 4)
+
+    def test_a_burst_waits_for_its_turn(self):
+        self.serve(**{"concurrency-limit": 4})
+        self.assert_a_burst_waits()
+
+    def test_a_burst_waits_after_a_restart_of_the_node(self):
+        self.serve(**{"concurrency-limit": 4})
+        self.visit_at_once(20)
+        self.cluster.balancer.kill()
+        self.assertEqual(self.cluster.get(SHOP).status, 200)
+        self.cluster.start_balancer()
+        self.cluster.wait_quiet(0.5)
+        self.assert_a_burst_waits()
+
+    @unittest.skipUnless(ENGINE == "nginx", "only nginx has workers that share counters")
+    def test_the_requests_of_a_killed_worker_no_longer_count(self):
+        self.serve(**{"concurrency-limit": 4})
+        self.fill(4)
+        for worker in self.cluster.nginx.workers():
+            os.kill(worker, signal.SIGKILL)
+        self.wait_shop()
+        self.assert_a_burst_waits()
+
     def test_it_applies_to_all_backends_and_paths_together(self):
         self.serve(2, **{"concurrency-limit": 4, "path-options": [{"path": "/a", "hsts": False}]})
         wait_until(lambda: time.localtime()[4:6] < (59, 40), 30, "nginx's hour is not ending")
         for _ in range(4):
             self.fill(1)
-        self.assert_only_the_shop_is_rejected()
-        self.assertEqual(self.cluster.get(SHOP, "/a").status, 503)
+        with ThreadPoolExecutor(2) as threads:  # Both wait until their time is up.
+            late = [threads.submit(self.cluster.get, SHOP, path, seconds=40)
+                    for path in ("/", "/a")]
+            self.assertEqual(self.cluster.get(CHAT).status, 200)
+        self.assertEqual([each.result().status for each in late], [503, 503])
         for server in self.servers:
             server.release()
         self.wait_shop()

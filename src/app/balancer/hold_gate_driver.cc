@@ -8,6 +8,8 @@
 
 namespace scrimp::app {
 
+using Verdict = service::SlotDecision::Verdict;
+
 static_assert(service::held_requests_max < runtime::http_proxy_connections_max);
 
 HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Registry& registry,
@@ -15,6 +17,7 @@ HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Reg
                                const std::string& socket)
     : registry_(registry),
       has_low_connection_limit_(std::move(has_low_connection_limit)),
+      slots_(loop, std::bind_front(&HoldGateDriver::respond, this)),
       timer_(loop, [this](Instant now) {
           gate_.handle_deadline(now);
           run_actions();
@@ -26,6 +29,12 @@ HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Reg
         runtime::HttpAccess::Proxy);
     if (server) {
         server_ = *std::move(server);
+        const std::string slots = proxy::slot_socket_of(socket);
+        if (const auto listens = slots_.listen(slots); !listens) {
+            runtime::log_warning(
+                "requests above a concurrency-limit cannot wait, because the socket " + slots +
+                " cannot be created: " + listens.error().message);
+        }
     } else {
         runtime::log_warning("requests cannot wait for deployments, because the socket " + socket +
                              " cannot be created: " + server.error().message);
@@ -47,30 +56,53 @@ void HoldGateDriver::handle_moved() {
     run_actions();
 }
 
+std::size_t HoldGateDriver::waiting_max() const {
+    return has_low_connection_limit_() ? service::held_requests_max_small_proxy
+                                       : service::held_requests_max;
+}
+
 void HoldGateDriver::handle_request(const admin::Request& request,
                                     std::shared_ptr<runtime::HttpReply> reply) {
-    const std::size_t limit = has_low_connection_limit_() ? service::held_requests_max_small_proxy
-                                                          : service::held_requests_max;
-    if (replies_.size() >= limit) drop_disconnected();
+    const std::size_t limit = waiting_max();
+    if (requests_.size() >= limit) drop_disconnected();
     const service::HoldId id{++last_id_};
-    replies_.emplace(id, std::move(reply));
-    gate_.handle_request(runtime::now(), id, proxy::applications_in_hold_path(request.path), limit);
+    const auto slot = request.headers.find(std::string(proxy::slot_header));
+    requests_.emplace(id, Request{std::move(reply), slot == request.headers.end()
+                                                        ? std::nullopt
+                                                        : proxy::parse_slot(slot->second)});
+    gate_.handle_request(runtime::now(), id, proxy::applications_in_hold_path(request.path),
+                         limit - std::min(limit, slots_.waiting()));
     run_actions();
 }
 
 void HoldGateDriver::drop_disconnected() {
-    std::erase_if(replies_, [this](const auto& each) {
-        if (!each.second->gone()) return false;
+    std::erase_if(requests_, [this](const auto& each) {
+        if (!each.second.reply->gone()) return false;
         gate_.cancel(each.first);
         return true;
     });
 }
 
+void HoldGateDriver::respond(const service::SlotDecision& decision, const std::string& epoch) {
+    const auto request = requests_.extract(decision.id);
+    if (!request) return;
+    admin::Response response{.content_type = std::string(admin::text_type)};
+    if (decision.verdict == Verdict::Trial) response.status = proxy::slot_trial_status;
+    if (decision.verdict == Verdict::Rejected) response.status = proxy::hold_rejected_status;
+    if (!epoch.empty()) response.headers.emplace(proxy::epoch_header, epoch);
+    request.mapped().reply->send(response);
+}
+
 void HoldGateDriver::run_actions() {
     while (const auto ended = gate_.poll_action()) {
-        replies_.extract(ended->id).mapped()->send(
-            {.status = ended->is_released ? 200 : proxy::hold_rejected_status,
-             .content_type = std::string(admin::text_type)});
+        const auto& [reply, slot] = requests_.at(ended->id);
+        const bool is_released = ended->is_released && !reply->gone();
+        if (!is_released || !slot) {
+            respond({ended->id, is_released ? Verdict::Granted : Verdict::Rejected}, "");
+            continue;
+        }
+        const std::size_t limit = waiting_max();
+        slots_.handle_request(ended->id, *slot, requests_.size() > limit ? 0 : limit / 2);
     }
     timer_.arm(gate_.next_deadline());
 }

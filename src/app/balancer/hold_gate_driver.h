@@ -1,5 +1,5 @@
 // Runs the service::HoldGate behind the socket at which the proxy asks about held requests. The
-// protocol is in proxy/generator/hold.h.
+// protocol is in proxy/generator/hold.h. A released request may then wait for a slot.
 #pragma once
 
 #include <cstdint>
@@ -11,6 +11,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/slot_driver.h"
 #include "runtime/http/server.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/hold_gate.h"
@@ -31,6 +32,13 @@ class HoldGateDriver {
     [[nodiscard]] bool is_listening() const { return server_ != nullptr; }
 
   private:
+    struct Request {
+        std::shared_ptr<runtime::HttpReply> reply;
+        std::optional<service::SlotRequest> slot;
+    };
+
+    [[nodiscard]] std::size_t waiting_max() const;
+    void respond(const service::SlotDecision& decision, const std::string& epoch);
     void handle_request(const admin::Request& request, std::shared_ptr<runtime::HttpReply> reply);
     void drop_disconnected();
     void run_actions();
@@ -38,7 +46,8 @@ class HoldGateDriver {
     const service::Registry& registry_;
     std::function<bool()> has_low_connection_limit_;
     service::HoldGate gate_;
-    std::map<service::HoldId, std::shared_ptr<runtime::HttpReply>> replies_;
+    SlotDriver slots_;
+    std::map<service::HoldId, Request> requests_;
     std::uint64_t last_id_ = 0;
     std::optional<std::uint64_t> revision_;  ///< Of the table that was last looked at.
     runtime::DeadlineTimer timer_;

@@ -22,6 +22,7 @@
 #include "proxy/generator/login.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "service/routing/request_queue.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {
@@ -276,7 +277,8 @@ class RouteWriter {
     }
 
     void proxy(bool is_upgrade) {
-        if (route_.upstreams.size() == 1) return reverse_proxy(is_upgrade, ProxyRole::Only);
+        if (route_.upstreams.size() == 1 || options_.concurrency_limit)
+            return reverse_proxy(is_upgrade, ProxyRole::Only);
         write_with_last_resort(json_, [&](bool is_first) {
             reverse_proxy(is_upgrade, is_first ? ProxyRole::First : ProxyRole::LastResort);
         });
@@ -288,6 +290,14 @@ class RouteWriter {
             // them. The matcher is never true, so only failed connections are retried.
             json_.field("retries", last_resort_retries);
             return json_.raw_field("retry_match", R"([{"not": [{}]}])");
+        }
+        if (options_.concurrency_limit) {
+            // Caddy has no queue, so a request that has found no free backend keeps looking.
+            json_.raw_field("try_duration", caddy_duration(service::queue_timeout));
+            json_.field("try_interval", "10ms");
+            return json_.raw_field("retry_match",
+                                   fmt::format(R"([{{"not": [{{{}}}]}}, {{{}}}])",
+                                               has_tried_a_backend.substr(2), first_repetition));
         }
         // 150 retries take longer than an ejection, so a single remaining backend is tried
         // again after it. They also end soon if no backend is left. The interval is short, since a
@@ -329,14 +339,15 @@ class RouteWriter {
         json_.end_object();
     }
 
+    /// Caddy counts requests per backend, so the backends divide the site's limit.
+    [[nodiscard]] std::size_t backend_limit() const {
+        return std::max<std::size_t>(1, *options_.concurrency_limit / route_.upstreams.size());
+    }
+
     void upstreams() {
-        // Caddy counts requests per backend, so the backends divide the site's limit.
-        std::string limit;
-        if (options_.concurrency_limit) {
-            limit = fmt::format(
-                R"(, "max_requests": {})",
-                std::max<std::size_t>(1, *options_.concurrency_limit / route_.upstreams.size()));
-        }
+        const std::string limit = options_.concurrency_limit
+                                      ? fmt::format(R"(, "max_requests": {})", backend_limit())
+                                      : "";
         if (const std::string& socket = options_.application_socket; !socket.empty()) {
             return json_.raw_field("upstreams",
                                    fmt::format(R"([{{"dial": "unix/{}"{}}}])", socket, limit));
@@ -449,6 +460,8 @@ class RouteWriter {
                 ? R"({"enabled": false})"
                 : fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
                               backend_idle_timeout.count()));
+        // Two requests that look for a free backend at the same moment can both find it.
+        if (options_.concurrency_limit) json_.field("max_conns_per_host", backend_limit());
         json_.field("compression", false);  // Answers are forwarded unchanged.
         const bool grpc = is_grpc(route_.application.protocol);
         const bool tls = speaks_tls(route_.application.protocol);

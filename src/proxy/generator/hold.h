@@ -7,11 +7,13 @@
 #pragma once
 
 #include <chrono>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "service/application/conditions.h"
+#include "service/routing/request_queue.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
@@ -31,5 +33,24 @@ inline constexpr std::chrono::seconds hold_response_timeout =
 [[nodiscard]] std::string hold_path(const service::Route& route);
 /// The folded names in such a path; at most two.
 [[nodiscard]] std::vector<std::string> applications_in_hold_path(std::string_view path);
+
+// With nginx, a site with `concurrency-limit` sends that GET for every request, and names a slot in
+// slot_header: "WORKER/ID/SITE:LIMIT". When the request has ended, nginx sends the slot and its
+// $limit_conn_status as a syslog line to slot_socket_of().
+
+inline constexpr std::string_view slot_header = "scrimp-slot";
+/// The daemon's response selects nginx's counters with this header.
+inline constexpr std::string_view epoch_header = "epoch";
+/// After this status, as without a response, nginx's own count decides.
+inline constexpr int slot_trial_status = 503;
+
+[[nodiscard]] std::string slot_socket_of(std::string_view hold_socket);
+[[nodiscard]] std::optional<service::SlotRequest> parse_slot(std::string_view text);
+
+struct EndedSlot {
+    service::SlotRequest request;
+    bool was_accepted;
+};
+[[nodiscard]] std::optional<EndedSlot> parse_ended_slot(std::string_view line);
 
 }  // namespace scrimp::proxy

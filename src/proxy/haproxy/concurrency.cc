@@ -4,6 +4,7 @@
 
 #include "proxy/generator/concurrency.h"
 #include "proxy/haproxy/rules.h"
+#include "service/routing/request_queue.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -25,6 +26,18 @@ void write_counter(Text& text, const service::Application& application, std::uin
 
 }  // namespace
 
+std::uint32_t haproxy_server_limit(const service::RoutingTable& table,
+                                   const service::Route& route) {
+    const auto& limit = route.application.options->concurrency_limit;
+    if (!limit) return 0;
+    const auto shares_limit = [&](const service::Route& other) {
+        return &other != &route && other.application.name == route.application.name &&
+               other.application.options->concurrency_limit == limit;
+    };
+    if (std::ranges::any_of(table.routes, shares_limit)) return 0;
+    return *limit / static_cast<std::uint32_t>(route.upstreams.size());
+}
+
 void write_haproxy_request_table(Text& text) {
     text.blank();
     text.line(fmt::format("backend {} from {}", request_table, haproxy_defaults));
@@ -39,9 +52,16 @@ void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
         write_haproxy_rule(text,
                            "http-after-response set-header Connection close if { status 503 }");
     }
-    if (const auto& limit = application.options->concurrency_limit)
-        return write_counter(text, application, *limit, "");
     const SiteShare share = site_share(backend.request_capacity);
+    if (const auto& limit = application.options->concurrency_limit) {
+        if (backend.server_limit == 0) return write_counter(text, application, *limit, "");
+        write_haproxy_rule(text, "timeout queue " + haproxy_duration(service::queue_timeout));
+        write_haproxy_rule(text, fmt::format("default-server maxconn {}", backend.server_limit));
+        constexpr auto queue = static_cast<std::uint32_t>(service::queued_requests_max);
+        return write_counter(text, application,
+                             *limit + (has_maxconn ? std::min(queue, share.ordinary / 2) : queue),
+                             "");
+    }
     if (has_maxconn) {
         const std::string_view rejection = has_requests(application)
                                                ? "http-request deny deny_status 503"

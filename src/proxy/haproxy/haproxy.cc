@@ -458,7 +458,8 @@ class HaproxyRenderer {
                     .is_login_service = logins_.has(route, index),
                     .login_socket = login_socket,
                     .hold_socket = options_.hold_socket,
-                    .request_capacity = options_.request_capacity});
+                    .request_capacity = options_.request_capacity,
+                    .server_limit = haproxy_server_limit(table_, route)});
     }
 
     const service::RoutingTable& table_;

@@ -260,6 +260,7 @@ bool are_alike(const service::Route* before, const service::Route* after) {
     const service::SharedOptions& has = after->application.options;
     return rendered(before->application) == rendered(after->application) &&
            (had == has || without_host(*had) == without_host(*has)) &&
+           (!has->concurrency_limit || before->upstreams.size() == after->upstreams.size()) &&
            before->is_held == after->is_held && before->is_login_held == after->is_login_held;
 }
 

@@ -7,8 +7,10 @@
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "proxy/generator/concurrency.h"
+#include "proxy/generator/hold.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/variables.h"
+#include "service/routing/policy.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -20,6 +22,9 @@ constexpr std::uint32_t capacity_max = 65535;
 
 constexpr std::string_view capacity_comment = "\n# Concurrent requests per worker: ";
 
+constexpr std::string_view slot_log_format =
+    "log_format scrimp_slot '$scrimp_slot $limit_conn_status';";
+
 void write_share_zone(Text& text, std::string_view key, std::string_view suffix) {
     // A zone of 1 MB holds the counters of about 8,000 sites that have requests at the same time.
     text.line(fmt::format("limit_conn_zone {} zone={}{}:1m;", key, nginx_share_zone, suffix));
@@ -28,6 +33,17 @@ void write_share_zone(Text& text, std::string_view key, std::string_view suffix)
 void write_total_limit(Text& text, const RenderOptions& options, std::string_view suffix = "") {
     text.line(fmt::format("limit_conn {}{} {};", nginx_share_zone, suffix,
                           site_share(options.request_capacity).total));
+}
+
+std::string slot_counter(const service::Application& application) {
+    return fmt::format("$scrimp_hour/$upstream_http_{}/{}", epoch_header,
+                       concurrency_key(application));
+}
+
+void write_slot_log(Text& text, const RenderOptions& options) {
+    text.line(
+        fmt::format("access_log syslog:server=unix:{},nohostname scrimp_slot if=$scrimp_slot;",
+                    slot_socket_of(options.hold_socket)));
 }
 
 }  // namespace
@@ -68,6 +84,10 @@ void write_concurrency_zones(Text& text, const RenderOptions& options,
     text.line("\"~^([^:]+)\" $1;");
     text.close();
     text.line("limit_conn_zone $scrimp_counted zone=scrimp_concurrency_limit:1m;");
+    if (options.hold_socket.empty()) return;
+    write_nginx_variable(text, "scrimp_slot", "");
+    text.line(slot_log_format);
+    if (nginx_http(options).log == NginxLog::Named) write_slot_log(text, options);
 }
 
 void write_counted_site(Text& text, std::string_view site) {
@@ -75,8 +95,37 @@ void write_counted_site(Text& text, std::string_view site) {
                            : fmt::format("set $scrimp_counted $pid/{};", site));
 }
 
-void write_counted_application(Text& text, const service::Application& application) {
-    text.line(fmt::format("set $scrimp_counted $scrimp_hour/{};", concurrency_key(application)));
+bool queues_requests(const RenderOptions& options, const service::Application& application) {
+    return application.options->concurrency_limit && service::can_hold_requests(application) &&
+           !options.hold_socket.empty() && !nginx_http(options).limits_connections;
+}
+
+void write_counted_application(Text& text, const service::Application& application,
+                               bool is_per_worker) {
+    text.line(fmt::format("set $scrimp_counted {}/{};", is_per_worker ? "$pid" : "$scrimp_hour/",
+                          concurrency_key(application)));
+}
+
+void write_slot(Text& text, const service::Application& application) {
+    text.line(fmt::format("set $scrimp_slot $pid/$request_id/{};", concurrency_key(application)));
+    text.line(fmt::format("auth_request_set $scrimp_counted {};", slot_counter(application)));
+}
+
+void write_slot_trial(Text& text, const service::Application& application) {
+    text.line(fmt::format("set $scrimp_counted {};", slot_counter(application)));
+    write_concurrency_limit(text, application.options->concurrency_limit.value_or(0),
+                            hold_rejected_status);
+    // nginx would execute `return` before `limit_conn`.
+    text.line("root /dev/null;");
+    text.line("try_files /none =204;");
+}
+
+bool has_nginx_slot_log(std::string_view text) {
+    return text.find(slot_log_format) != std::string_view::npos;
+}
+
+void write_server_slot_log(Text& text, const RenderOptions& options) {
+    if (nginx_http(options).log != NginxLog::Named) write_slot_log(text, options);
 }
 
 void write_site_share(Text& text, const RenderOptions& options, bool is_long_lived) {
@@ -87,10 +136,10 @@ void write_site_share(Text& text, const RenderOptions& options, bool is_long_liv
                           site_share(options.request_capacity).ordinary));
 }
 
-void write_concurrency_limit(Text& text, std::uint32_t limit) {
+void write_concurrency_limit(Text& text, std::uint32_t limit, int status) {
     text.line(fmt::format("limit_conn scrimp_concurrency_limit {};", limit));
     // The operator's http block may change these two settings.
-    text.line("limit_conn_status 503;");
+    text.line(fmt::format("limit_conn_status {};", status));
     text.line("limit_conn_dry_run off;");
 }
 

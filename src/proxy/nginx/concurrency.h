@@ -2,8 +2,12 @@
 //
 // nginx never decrements the counters of a worker that has crashed. The keys of the default limits
 // therefore contain the worker's process ID, which also suits `worker_connections`, a limit per
-// worker. `concurrency-limit` applies to all workers together, so its key contains the hour
-// instead.
+// worker.
+//
+// `concurrency-limit` applies to all workers together. Its requests first wait at the daemon for a
+// slot (proxy/generator/hold.h), because nginx evaluates `limit_conn` only once per request. The
+// daemon's response has an epoch for the key, which changes after a crash. The key also contains
+// the hour, in case the daemon misses one.
 //
 // A `limit_conn` in a block replaces those of the enclosing blocks. If the operator's http block
 // has one, the default limit is written beside it, and not into our servers.
@@ -35,15 +39,29 @@ void write_concurrency_zones(Text& text, const RenderOptions& options,
 /// Selects the counter for the requests of the open block. `site` is an upstream's name or a
 /// variable. If it is empty, the requests are not counted.
 void write_counted_site(Text& text, std::string_view site);
-/// Selects the counter of an application that has `concurrency-limit`.
-void write_counted_application(Text& text, const service::Application& application);
+
+/// Whether the application's requests wait for a slot. The operator's own `limit_conn` would be
+/// evaluated before that, and disable ours.
+[[nodiscard]] bool queues_requests(const RenderOptions& options,
+                                   const service::Application& application);
+/// Selects the counter of an application that has `concurrency-limit`, for requests that do not
+/// wait for a slot. With `is_per_worker`, each worker counts by itself.
+void write_counted_application(Text& text, const service::Application& application,
+                               bool is_per_worker);
+/// Writes to the location in which a request waits: names its slot, and then selects its counter.
+void write_slot(Text& text, const service::Application& application);
+/// Writes to the subrequest's location for requests without a slot: counts or rejects them.
+void write_slot_trial(Text& text, const service::Application& application);
+[[nodiscard]] bool has_nginx_slot_log(std::string_view text);
+/// Writes to a server that has an application with a queue.
+void write_server_slot_log(Text& text, const RenderOptions& options);
 
 /// Writes the default limits to a server or location. Long-lived requests, such as WebSockets,
 /// count only towards SiteShare::total.
 void write_site_share(Text& text, const RenderOptions& options, bool is_long_lived);
 
 /// Writes an application's `concurrency-limit` to a location, in place of the default limits.
-void write_concurrency_limit(Text& text, std::uint32_t limit);
+void write_concurrency_limit(Text& text, std::uint32_t limit, int status = 503);
 
 /// Writes the zones for TCP and UDP sites to the stream block.
 void write_stream_share_zones(Text& text);

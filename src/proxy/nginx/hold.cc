@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/hold.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/quoting.h"
@@ -20,6 +21,7 @@ void write_hold_location(Text& text, const NginxPlace& place, std::string_view n
                          std::string_view next) {
     text.open(fmt::format("location {}", name));
     text.line(fmt::format("auth_request {}{};", nginx_hold_subrequest, place.number));
+    if (queues_requests(place.options, place.application)) write_slot(text, place.application);
     write_as_unavailable(text, hold_rejected_status, place.application.options->error_page);
     write_jump_after_access(text, next);
     text.close();
@@ -29,20 +31,26 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
     const std::string no_gate = fmt::format("@scrimp_no_gate_{}", place.number);
     text.open(fmt::format("location = {}{}", nginx_hold_subrequest, place.number));
     text.line("internal;");
-    if (!place.route.is_held) write_login_exemptions(text, *place.application.options, place.realm);
+    const bool queues = queues_requests(place.options, place.application);
+    const bool holds = holds_requests(place.route);
+    if (!place.route.is_held && !queues)
+        write_login_exemptions(text, *place.application.options, place.realm);
     text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
-                          hold_path(place.route)));
+                          holds ? hold_path(place.route) : "/"));
+    if (queues) text.line(fmt::format("proxy_set_header {} $scrimp_slot;", slot_header));
     text.line("proxy_pass_request_headers off;");
     text.line("proxy_pass_request_body off;");
     text.line("proxy_set_header Content-Length '';");
     text.line("proxy_cache off;");
     text.line("client_max_body_size 0;");
-    text.line(fmt::format("proxy_read_timeout {};", nginx_time(hold_response_timeout)));
+    const Duration timeout = (holds ? hold_response_timeout : std::chrono::seconds{2}) +
+                             (queues ? service::queue_timeout : std::chrono::seconds{0});
+    text.line(fmt::format("proxy_read_timeout {};", nginx_time(timeout)));
     text.line("proxy_intercept_errors on;");
     text.line(fmt::format("error_page 500 502 503 504 = {};", no_gate));
     text.close();
     text.open("location " + no_gate);
-    text.line("return 204;");
+    queues ? write_slot_trial(text, place.application) : text.line("return 204;");
     text.close();
 }
 

@@ -1,4 +1,4 @@
-// Makes requests wait for a deployment in nginx (proxy/generator/hold.h).
+// Makes requests wait for a deployment or a slot in nginx (proxy/generator/hold.h).
 //
 // nginx has no queue, so a subrequest to the daemon does the waiting. A location has only one
 // auth_request, which `forward-auth` may need, so a request passes three locations: the place's own

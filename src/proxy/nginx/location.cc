@@ -102,8 +102,11 @@ class PlaceWriter {
                                is_held() ? nginx_hold_location_changes : 0);
         if (speaks_tls(place_.application.protocol))
             text_.line("set $scrimp_destination $http_destination;");
-        options_.concurrency_limit ? write_counted_application(text_, place_.application)
-                                   : write_counted_site(text_, place_.site);
+        if (!options_.concurrency_limit || (has_queue() && !is_named())) {
+            write_counted_site(text_, has_queue() ? "" : place_.site);
+        } else {
+            write_counted_application(text_, place_.application, !has_queue());
+        }
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
         if (!options_.client_ca.empty())
@@ -132,7 +135,7 @@ class PlaceWriter {
         const bool forwards = !is_named() && options_.folder.empty();
         const bool sorts = !is_grpc(place_.application.protocol) && forwards;
         const bool skips = forwards_preflights(options_) && forwards;
-        const bool holds_preflights = skips && place_.route.is_held;
+        const bool holds_preflights = skips && (place_.route.is_held || has_queue());
         if (skips) {
             write_if_preflight(text_, "return 420;");
             text_.line(fmt::format("error_page 420 = {};",
@@ -178,7 +181,13 @@ class PlaceWriter {
         write_hold_location(text_, place_, waiting, next);
     }
 
-    [[nodiscard]] bool is_held() const { return holds_requests(place_.route) && !is_named(); }
+    [[nodiscard]] bool has_queue() const {
+        return queues_requests(place_.options, place_.application);
+    }
+    /// Whether requests pass the daemon's gate.
+    [[nodiscard]] bool is_held() const {
+        return (holds_requests(place_.route) || has_queue()) && !is_named();
+    }
     [[nodiscard]] bool is_named() const { return place_.location.starts_with('@'); }
     [[nodiscard]] std::string named(std::string_view location) const {
         return fmt::format("{}_{}", location, place_.number);
@@ -343,8 +352,11 @@ class PlaceWriter {
 
     /// Ordinary requests inherit the default limits from the server.
     void concurrency_limit(bool is_long_lived) {
-        if (options_.concurrency_limit)
-            return write_concurrency_limit(text_, *options_.concurrency_limit);
+        if (const auto& limit = options_.concurrency_limit) {
+            // A worker reports the end of a request just before it decrements the counter, so the
+            // next request that gets the slot needs room for one more.
+            return write_concurrency_limit(text_, *limit + (has_queue() && !is_named() ? 1 : 0));
+        }
         if (is_long_lived) write_site_share(text_, place_.options, is_long_lived);
     }
 

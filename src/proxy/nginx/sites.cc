@@ -9,6 +9,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/location.h"
