@@ -192,8 +192,8 @@ TEST(NginxGenerator, claims_a_default_server_on_every_port_in_use_once) {
             .text;
     EXPECT_EQ(count(text, "listen 8443 ssl http2 default_server;"), 1u);
     EXPECT_EQ(count(text, "listen 443 ssl http2 default_server;"), 1u);
-    EXPECT_EQ(count(text, "_pass $scrimp_on_8443;"), 4u)
-        << "also for streams and both kinds of uploads";
+    EXPECT_EQ(count(text, "_pass $scrimp_on_8443;"), 5u)
+        << "also for pages, streams and both kinds of uploads";
     EXPECT_NE(text.find("    server_name a.example;\n    server_name b.example;\n"),
               std::string::npos);
     EXPECT_NE(

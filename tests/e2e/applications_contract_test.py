@@ -58,6 +58,7 @@ class ApplicationsContract(RequestCase):
             *(app(name, port, balance=balance)
               for name, balance in (("last", "round-robin"), ("hashed", "ip-hash"))
               for port in (free_port(), free_port(), free_port(), ports[0])),
+            *(app("left", port) for port in (*(free_port() for _ in range(20)), ports[0])),
             app("deaf", deaf.port, **{"connect-timeout": "200ms"}),
             app("hasty", **{"read-timeout": "1s"}), app("small", **{"body-limit": "2m"}),
             app("secure", secure.port, protocol="https"),
@@ -108,7 +109,21 @@ class ApplicationsContract(RequestCase):
         self.assertIn(self.runs_of("four", "PUT", body=b"text"),
                       {"nginx": [2], "haproxy": [1, 4], "caddy": [1]}[ENGINE])
 
+    def probe_server_error(self):
+        for name, method, status, is_retried in (
+                ("four", "GET", 500, True), ("four", "POST", 500, False),
+                ("four", "MOVE", 500, False), ("four", "GET", 503, False),
+                ("one", "GET", 500, False), ("sticky", "GET", 500, False)):
+            path = f"/error/{status}/{name}/{method}"
+            for _ in range(8):
+                answer = self.ask(name, path, method=method)
+                self.assertEqual((answer.status, answer.body), (status, "ours"), path)
+            self.assertEqual(sum(worker.runs[path] for worker in self.workers),
+                             16 if is_retried and ENGINE == "nginx" else 8, path)
+
     def probe_never_delivered(self):
+        for method, body in 3 * (("GET", None), ("POST", b"text")) if ENGINE == "nginx" else ():
+            self.assertEqual(self.ask("left", method=method, body=body).status, 200)
         upload = None if ENGINE == "caddy" and caddy.version() < (2, 11) else bytes(100_000)
         for name in ("last",) if ENGINE == "haproxy" else ("last", "hashed"):
             for method, headers, body in 2 * (("GET", {}, None), ("POST", {}, upload),
@@ -148,12 +163,19 @@ class ApplicationsContract(RequestCase):
         time.sleep(PAUSE)
         self.assertEqual(len(answer.read()), FILM_MEGABYTES << 20, name)
 
+    def listen_to_a_quiet_stream(self, method, accept):
+        answer = self.ask("one", f"/quiet/{PAUSE}", {"Accept": accept}, method=method,
+                          seconds=PAUSE + 30)
+        self.assertEqual(answer.body, "data: late\n\n", (method, accept))
+
     def probe_pauses(self):
-        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        with concurrent.futures.ThreadPoolExecutor(8) as pool:
             uploads = itertools.product(("one", "hasty"), (1000, 1_000_000))
             jobs = [pool.submit(self.upload_with_pauses, *upload) for upload in uploads
                     if ENGINE != "haproxy" or upload == ("one", 1_000_000)]
             jobs += [pool.submit(self.watch_with_a_pause, name) for name in ("one", "hasty")]
+            jobs += [pool.submit(self.listen_to_a_quiet_stream, *request)
+                     for request in (("GET", "*/*"), ("POST", "application/json"))]
             for job in jobs:
                 job.result()
 
@@ -269,6 +291,7 @@ class ApplicationsContract(RequestCase):
 
     PROBES = {
         "a request receives no response": probe_delivered,
+        "a backend responds with 500": probe_server_error,
         "a backend rejects the connection": probe_never_delivered,
         "a response is late": probe_late,
         "a client pauses": probe_pauses,

@@ -99,9 +99,11 @@ class BackendWriter {
         if (!options_.read_timeout) {
             if (is_grpc(application_.protocol)) rule("timeout server 1h");
             if (!stream_) {
-                // The server's timeout also runs while a client pauses in an upload.
+                // Any request but that for a page may receive an event stream. The server's timeout
+                // also runs while a client pauses in an upload.
                 rule(
-                    "http-request set-timeout server 1h if { req.hdr(Accept) -i -m sub "
+                    "http-request set-timeout server 1h if !{ req.fhdr(Accept) -m beg text/html } "
+                    "|| { req.hdr(Accept) -i -m sub "
                     "text/event-stream } || { req.body_size gt 16000 } || "
                     "{ req.hdr(Transfer-Encoding) -m found }");
             }

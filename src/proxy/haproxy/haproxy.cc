@@ -195,6 +195,8 @@ class HaproxyRenderer {
         write_haproxy_log(text_, options_);
         rule("option dontlognull");
         rule("option idle-close-on-response");
+        // A request whose visitor has left would otherwise wait for up to an hour.
+        rule("option abortonclose");
         rule("option http-no-delay");  // Else each piece of an answer would wait for 200 ms.
         timeout("connect", default_connect_timeout);
         // HAProxy 2.6 knows no longer timeout for the clients of silent streams only.

@@ -13,6 +13,7 @@ void write_reading_guide(Text& text) {
 # follow a site, search for its domain in the "Sites" comments. A request starts in the location of
 # its path, and can move to a named location (@...). The named locations of a path share a number.
 #
+#   @scrimp_pages        A browser asks for a page, which must start within nginx's read timeout.
 #   @scrimp_retries      A backend has failed, so the request goes to the upstream NAME+retry.
 #   @scrimp_streams      The response may be an event stream, which needs long timeouts.
 #   @scrimp_long_lived   WebSockets and EventSource, which use the upstream NAME+long.

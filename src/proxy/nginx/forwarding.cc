@@ -75,6 +75,8 @@ bool may_be_silent(Traffic traffic) {
 
 std::string_view location_for(Traffic traffic) {
     switch (traffic) {
+        case Traffic::Pages:
+            return nginx_pages;
         case Traffic::Streams:
             return nginx_streams;
         case Traffic::LongLived:
@@ -165,11 +167,19 @@ void write_pass(Text& text, Traffic traffic, const PassTargets& targets) {
     const bool is_upload = traffic == Traffic::Uploads || traffic == Traffic::OtherUploads;
     const bool is_unbuffered = is_upload && !targets.buffers_uploads;
     if (is_unbuffered) text.line("proxy_request_buffering off;");
+    const service::Options& options = targets.options;
+    const bool is_ordinary = traffic == Traffic::Usual || traffic == Traffic::Pages;
+    const bool retries_errors = is_ordinary && retries_server_errors(options);
+    if (!retries_errors &&
+        (options.connect_timeout || options.read_timeout || options.send_timeout))
+        write_connecting(text, "proxy", options);
     // Another location would not have the whole upload, and would count the daemon's try.
     if (is_unbuffered || traffic == Traffic::Challenges) {
         return text.line("proxy_next_upstream error timeout;");
     }
-    write_retry_in(text, fmt::format("{}{}", location_for(traffic), targets.suffix));
+    const std::string next =
+        fmt::format("{}{}", location_for(is_ordinary ? Traffic::Retries : traffic), targets.suffix);
+    retries_errors ? write_error_retry(text, next, options) : write_retry_in(text, next);
     if (traffic == Traffic::Usual || traffic == Traffic::Retries) {
         write_line_if(text, "$request_method = HEAD", "gzip off;");  // It would drop the length.
     }
@@ -184,13 +194,13 @@ void write_connecting(Text& text, std::string_view module, const service::Option
 }
 
 void write_pauses(Text& text, std::string_view module, const service::Options& options,
-                  bool is_stream) {
-    for (const auto& [direction, asked] :
-         {std::pair("read", options.read_timeout), std::pair("send", options.send_timeout)}) {
-        if (!asked && !is_stream) continue;
+                  Traffic traffic) {
+    const auto write = [&](std::string_view direction, std::optional<Duration> asked) {
         text.line(fmt::format("{}_{}_timeout {};", module, direction,
                               nginx_time(asked.value_or(long_pause))));
-    }
+    };
+    if (options.read_timeout || traffic != Traffic::Pages) write("read", options.read_timeout);
+    if (options.send_timeout || may_be_silent(traffic)) write("send", options.send_timeout);
     if (options.send_timeout) {
         text.line(fmt::format("client_body_timeout {};", nginx_time(*options.send_timeout)));
     }

@@ -18,6 +18,7 @@ namespace scrimp::proxy {
 /// need others are passed on in a location of their own.
 enum class Traffic : std::uint8_t {
     Usual,
+    Pages,      ///< A browser's requests for pages, which never receive an event stream.
     Retries,    ///< Usual requests whose first try has failed.
     Streams,    ///< Requests that may get an event stream, which may be silent for long.
     LongLived,  ///< Upgrades and the requests of EventSource, which do not end by themselves.
@@ -58,10 +59,11 @@ struct PassTargets {
     std::string_view suffix{};  ///< Ends the names of the place's locations.
     bool buffers_uploads = false;
     bool separates_long_lived = false;
+    const service::Options& options;
 };
 
-/// Writes where requests go, and where they go on after a failure. It must be the last to write an
-/// `if` that does not return, because nginx takes the settings of the last one that holds.
+/// Writes where requests go, and how they are retried after a failure. It must be the last to write
+/// an `if` that does not return, because nginx takes the settings of the last one that holds.
 void write_pass(Text& text, Traffic traffic, const PassTargets& targets);
 
 /// Only an upgrade can receive status 101. In another response, the header would offer to upgrade
@@ -71,8 +73,9 @@ inline constexpr std::string_view nginx_hide_upgrade = "proxy_hide_header Upgrad
 /// Writes the timeouts for one connection attempt and for all. `module` is proxy or grpc.
 void write_connecting(Text& text, std::string_view module, const service::Options& options);
 
-/// Writes the timeouts for reading and sending. A stream may pause for a long time by default.
+/// Writes the timeouts for reading and sending. nginx has one timeout for the start of a response
+/// and for its pauses, and any request but that for a page may receive an event stream.
 void write_pauses(Text& text, std::string_view module, const service::Options& options,
-                  bool is_stream);
+                  Traffic traffic);
 
 }  // namespace scrimp::proxy

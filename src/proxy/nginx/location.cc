@@ -151,8 +151,8 @@ class PlaceWriter {
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
         text_.close();
         if (sorts) {
-            for (const Traffic each :
-                 {Traffic::Retries, Traffic::Streams, Traffic::LongLived, Traffic::Uploads}) {
+            for (const Traffic each : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
+                                       Traffic::LongLived, Traffic::Uploads}) {
                 apart(each);
             }
             if (has_large_buffer()) apart(Traffic::OtherUploads);
@@ -448,12 +448,12 @@ class PlaceWriter {
                         .uri = rest(),
                         .suffix = named(""),
                         .buffers_uploads = options_.buffer_uploads.value_or(false),
-                        .separates_long_lived = place_.separates_long_lived});
+                        .separates_long_lived = place_.separates_long_lived,
+                        .options = options_});
         }
         headers(traffic);
-        if (grpc || options_.connect_timeout || options_.read_timeout || options_.send_timeout)
-            write_connecting(text_, module_, options_);
-        write_pauses(text_, module_, options_, grpc || may_be_silent(traffic));
+        if (grpc) write_connecting(text_, module_, options_);
+        write_pauses(text_, module_, options_, grpc ? Traffic::Streams : traffic);
     }
 
     /// A location with a header of its own does not inherit those of its server.

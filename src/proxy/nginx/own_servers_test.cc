@@ -84,7 +84,7 @@ TEST(NginxOwnServers, write_shared_directives_once) {
 
 TEST(NginxOwnServers, pass_down_no_guard_and_no_header_that_a_site_has_turned_off) {
     EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n    deny all;"), 0U);
-    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n        deny all;"), 6U);
+    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n        deny all;"), 7U);
     EXPECT_EQ(count_in_site(R"("hsts": false)", "Strict-Transport-Security"), 0U);
 }
 

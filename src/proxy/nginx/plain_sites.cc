@@ -23,18 +23,20 @@ void write_unserved(Text& text, const NginxPlainSites& sites) {
 }
 
 void write_plain_pass(Text& text, Traffic traffic, const NginxPlainSites& sites) {
+    const service::Options defaults;
     write_pass(text, traffic,
                {.first = sites.to,
                 .retry = nginx_retry_target(sites.to),
-                .separates_long_lived = sites.separates_long_lived});
-    write_pauses(text, "proxy", {}, may_be_silent(traffic));
+                .separates_long_lived = sites.separates_long_lived,
+                .options = defaults});
+    write_pauses(text, "proxy", defaults, traffic);
 }
 
 void write_traffic_locations(Text& text, const RenderOptions& options,
                              const NginxPlainSites& sites) {
     const bool has_large_buffer = !sites.plain && uses_large_upload_buffers(options);
-    for (const Traffic traffic : {Traffic::Retries, Traffic::Streams, Traffic::LongLived,
-                                  Traffic::Uploads, Traffic::OtherUploads}) {
+    for (const Traffic traffic : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
+                                  Traffic::LongLived, Traffic::Uploads, Traffic::OtherUploads}) {
         if (traffic == Traffic::OtherUploads && !has_large_buffer) continue;
         text.open(fmt::format("location {}", location_for(traffic)));
         if (traffic == Traffic::Uploads && has_large_buffer)

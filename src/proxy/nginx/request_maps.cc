@@ -39,6 +39,8 @@ void write_traffic_map(Text& text) {
         text.line(fmt::format("# {}", comment));
         text.line(fmt::format("\"{}\" '{}';", pattern, location));
     };
+    rule("A browser's GET for a page.",
+         R"(~^\nupgrade\n  [^ ]++ GET\ntext/html[^-]*+(?:-[^-sS][^-]*+)?\z)", nginx_pages);
     rule("Most requests are GETs that none of the following rules can match.",
          R"(~^\nupgrade\n  [^ ]++ GET\n[^-]*+(?:-[^-sS][^-]*+)?\z)", "");
     rule("An upgrade, except to h2c, whose requests would bypass this configuration.",
@@ -48,6 +50,11 @@ void write_traffic_map(Text& text) {
          nginx_streams);
     rule("A body of a million bytes or more, or of unknown length.",
          R"re(~^.*+\n.*+\n(?:[0-9]{7}| [^ ]|  HTTP/[23][.]0 P))re", nginx_uploads);
+    rule("A method that nginx would repeat after status 500, although that is not safe.",
+         fmt::format(R"(~^.*+\n.*+\n.* (?!(?:POST|PATCH|{})\n)[^ \n]++\n)",
+                     fmt::join(repeatable_methods, "|")),
+         nginx_streams);
+    rule("A browser's form.", R"(~ POST\ntext/html)", nginx_pages);
     text.close();
 }
 

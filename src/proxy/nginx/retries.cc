@@ -6,6 +6,8 @@
 #include "proxy/generator/concurrency.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/quoting.h"
+#include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
@@ -15,6 +17,8 @@ namespace {
 
 /// nginx allows a request ten changes of location. Up to three are for other purposes.
 constexpr int retries_max = 6;
+/// The location for uploads can need another change, so a request goes there before that limit.
+constexpr int refusals_before_last_try = retries_max - 1;
 
 std::string suffixed_target(std::string_view to, std::string_view suffix) {
     if (!to.starts_with('$')) return fmt::format("{}{}", to, suffix);
@@ -75,14 +79,32 @@ void write_retry_map(Text& text) {
     write_nginx_variable(text, "scrimp_retry_in", "");
     write_nginx_variable(text, "scrimp_give_up_in", nginx_unavailable_location({}));
     write_nginx_variable(text, "scrimp_detours", "");
-    text.line("# A failed request is retried, unless backends have received it too often.");
-    // An example of the source is "GET 0, 0 : 412". A colon stands before each retry.
-    text.open(R"(map "$request_method $upstream_bytes_sent$scrimp_detours" $scrimp_on_failure)");
+    text.line("# The location in which a failed request goes on.");
+    // An example of the source is "A, B : C|0, 0 : 0.1|@scrimp_retries|502, 502 : 502|GET 0, 0 :
+    // 9". A colon stands before each retry.
+    text.open(R"(map "$upstream_addr|$upstream_response_time|$scrimp_retry_in|$upstream_status|)"
+              R"($request_method $upstream_bytes_sent$scrimp_detours" $scrimp_on_failure)");
     text.line("volatile;");
     text.line("default $scrimp_retry_in;");
-    text.line(
-        fmt::format("\"~^(?!({}) ).* [1-9]| [1-9].* [1-9]|(:[^:]*){{{}}}\" $scrimp_give_up_in;",
-                    fmt::join(repeatable_methods, "|"), retries_max));
+    const auto rule = [&text](std::string_view comment, std::string_view pattern,
+                              std::string_view location) {
+        text.line(fmt::format("# {}", comment));
+        text.line(fmt::format("\"~{}\" {};", pattern, location));
+    };
+    const std::string methods = fmt::format("{}", fmt::join(repeatable_methods, "|"));
+    rule("The backend has received the request, and has timed out.", "504[|].* [1-9][0-9]*:*$",
+         "$scrimp_give_up_in");
+    rule("The node has closed the connection to a hung backend, and the retry went there too.",
+         R"(^([^ ]+) : \1[|][^|]*(?:[1-9]0*[.]|[.][5-9]).*[|](?:GET|HEAD) )", "$scrimp_retry_in");
+    rule("Many backends have left. The location for uploads tries all of the others.",
+         fmt::format("@scrimp_retries(?<scrimp_place>[^|]*)[|].*[|](?:POST|PATCH|{}) "
+                     "(?:[0, ]*:){{{}}}[0, ]*$",
+                     methods, refusals_before_last_try),
+         fmt::format("{}$scrimp_place", nginx_uploads));
+    rule("The request must not be repeated, or has been repeated too often.",
+         fmt::format("^.*[|](?=[^|]*$)(?:(?!({}) ).* [1-9]|.* [1-9].* [1-9]|.*(:[^:]*){{{}}})",
+                     methods, retries_max),
+         "$scrimp_give_up_in");
     text.close();
 }
 
@@ -96,6 +118,24 @@ void write_retry_in(Text& text, std::string_view next) {
     text.line(fmt::format("set $scrimp_retry_in {};", next));
     text.line("proxy_next_upstream timeout;");
     text.line("error_page 502 = $scrimp_on_failure;");
+}
+
+bool retries_server_errors(const service::Options& options) {
+    return options.sticky_cookie.empty() && first_try_policy(options).failures_max > 0;
+}
+
+void write_error_retry(Text& text, std::string_view next, const service::Options& options) {
+    constexpr Duration margin = std::chrono::milliseconds{500};
+    const Duration connect = options.connect_timeout.value_or(default_connect_timeout);
+    text.line(fmt::format("set $scrimp_retry_in {};", next));
+    if (options.connect_timeout)
+        text.line(fmt::format("proxy_connect_timeout {};", nginx_time(connect)));
+    text.line("proxy_next_upstream timeout http_500;");
+    text.line("proxy_next_upstream_tries 2;");
+    text.line(
+        fmt::format("proxy_next_upstream_timeout {};",
+                    nginx_time(std::min(connect + margin, time_for_tries(connect, options)))));
+    text.line("error_page 502 504 = $scrimp_on_failure;");
 }
 
 }  // namespace scrimp::proxy

@@ -5,6 +5,9 @@
 // each of them. So nginx itself retries only connections that time out. After another error a map
 // decides, by the bytes that each try has sent, whether the request goes on in a named location.
 //
+// Status 500 is the exception, because only nginx's own retry can pass the last response on. It is
+// retried once, and only if it came quickly: an overloaded application fails slowly.
+//
 // A retry uses a second upstream with the same servers. It keeps no connections, since those to a
 // backend that has just died would look like further deliveries. It skips a server after one
 // failure, since a new location does not know which servers the request has tried.
@@ -39,6 +42,11 @@ void write_retry_upstream(Text& text, const RenderOptions& options, std::string_
 /// Writes to a location whose failed requests go on in the named location `next`. It must come
 /// before write_if_unavailable().
 void write_retry_in(Text& text, std::string_view next);
+
+/// Whether status 500 is retried. A retry would move a session, or hide a canary's errors.
+[[nodiscard]] bool retries_server_errors(const service::Options& options);
+/// Like write_retry_in(), but also retries status 500. It includes the timeouts for connecting.
+void write_error_retry(Text& text, std::string_view next, const service::Options& options);
 
 /// Writes to the http block the map that decides whether a failed request is retried.
 void write_retry_map(Text& text);

@@ -34,10 +34,11 @@ std::string as_sent(std::string_view header) {
     return "$upstream_http_" + name;
 }
 
-/// Errors of nginx's own and those that applications usually answer with. Others are in the sample.
-constexpr std::string_view errors_told = "50[0234]";
-/// The statuses of most answers.
-constexpr std::array<std::string_view, 2> usual_statuses = {"200", "304"};
+/// Matches $status and $upstream_status for the usual errors, and for status 500 that a retry has
+/// hidden. Other errors are in the sample.
+constexpr std::string_view errors_told = "(?:50[0234]|...500).*";
+/// $status and $upstream_status of most responses. A folder has no upstream.
+constexpr std::array<std::string_view, 4> usual_statuses = {"200200", "304304", "200", "304"};
 
 /// Matches $upstream_addr. $scrimp_backend is as in a URL: without port 80 or 443.
 constexpr std::string_view last_backend =
@@ -63,14 +64,16 @@ void write_answer_variables(Text& text) {
         pattern_of_sent += "(.+)?\\n";
         pattern_of_defaults += fmt::format("(?({}).*|(?<{}>.*))\\n", i + 1, variables[i]);
     }
-    text.open(fmt::format(R"(map "$status{}$upstream_http_location" {})", sent, nginx_answer));
+    text.open(fmt::format(R"(map "$status$upstream_status{}$upstream_http_location" {})", sent,
+                          nginx_answer));
     text.line("default $scrimp_unusual;");
     for (const std::string_view status : usual_statuses) {
         text.line(fmt::format("\"{}{}\" '';", status, nothing_sent));
     }
     text.close();
-    text.open(fmt::format(R"(map "$status\n{}{}$scrimp_error\n$upstream_addr" $scrimp_unusual)",
-                          sent, defaults));
+    text.open(fmt::format(
+        R"(map "$status$upstream_status\n{}{}$scrimp_error\n$upstream_addr" $scrimp_unusual)", sent,
+        defaults));
     for (const auto& [status, error] :
          {std::pair(errors_told, "(?<scrimp_told>.*)"), std::pair(std::string_view(".*"), ".*")}) {
         text.line(fmt::format("\"~^{}\\n{}{}{}\\n{}\" '';", status, pattern_of_sent,

@@ -68,6 +68,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.read_body()
         self.close_connection = True
 
+    def serve_error(self) -> None:
+        """/error/STATUS/…"""
+        self.read_body()
+        self.begin(int(self.path.split("/")[2]), {"Content-Length": 4})
+        self.wfile.write(b"ours")
+
+    def serve_quiet(self) -> None:
+        """/quiet/SECONDS is an event stream whose only event comes late."""
+        self.read_body()
+        self.begin(200, {"Content-Type": "text/event-stream", "Transfer-Encoding": "chunked"})
+        time.sleep(int(self.path.split("/")[2]))
+        self.wfile.write(b"c\r\ndata: late\n\n\r\n0\r\n\r\n")
+
     def serve_never(self) -> None:
         self.rfile.read()
         self.close_connection = True
