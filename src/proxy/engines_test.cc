@@ -9,6 +9,7 @@
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
 #include "proxy/nginx/nginx.h"
+#include "proxy/nginx/upstream_names.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -200,6 +201,19 @@ TEST(NginxGenerator, claims_a_default_server_on_every_port_in_use_once) {
         text.find("$scrimp_on_8443 {\n    hostnames;\n    default '';\n" +
                   leads("a.example", "http://scrimp_a") + leads("b.example", "http://scrimp_b")),
         std::string::npos);
+}
+
+TEST(NginxGenerator, varies_the_lengths_of_many_similar_upstream_names) {
+    service::RoutingTable table;
+    for (int i = 1000; i < 2000; ++i) {
+        const std::string name = "site" + std::to_string(i);
+        table.routes.push_back(route(application(name, 443, {name + ".example"}), {"10.0.0.1:80"}));
+    }
+    std::map<std::size_t, int> lengths;
+    for (const std::string& name : nginx_upstream_names(routes_of(table))) ++lengths[name.size()];
+    for (const auto& [length, names] : lengths) EXPECT_LT(names, 50) << length;
+    table.routes.erase(table.routes.begin() + 100, table.routes.end());
+    EXPECT_EQ(nginx_upstream_names(routes_of(table)).back(), "scrimp_site1099");
 }
 
 TEST(NginxGenerator, needs_no_more_maps_or_conditions_for_more_domains) {

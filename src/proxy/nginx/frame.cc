@@ -15,6 +15,7 @@
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/upstream_names.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -116,7 +117,7 @@ class FrameWriter {
     bool is_way(std::string_view place, std::string_view url) {
         const std::string_view scheme = take_until(url, ':');
         if ((scheme != "http" && scheme != "https") || !skip(url, "//") ||
-            !service::Name::parse(url))
+            !service::Name::parse(without_padding(url)))
             return false;
         forms_.insert(std::string(place).append(scheme));
         leads_.insert(url);

@@ -13,6 +13,7 @@
 #include "proxy/generator/traffic.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/servers.h"
+#include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -50,7 +51,9 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     for (std::size_t i = 0; i < upstream_names.size(); ++i) {
         const service::Application& application = table.routes[i].application;
         if (!has_requests(application)) continue;
-        if (upstream_names[i] == std::string(upstream_prefix) + application.name.text()) continue;
+        if (without_padding(upstream_names[i]) ==
+            std::string(upstream_prefix) + application.name.text())
+            continue;
         for (const std::string& scheme :
              {std::string(), fmt::format("{}://", service::name_of(application.protocol))}) {
             std::string key = scheme + upstream_names[i];
@@ -62,7 +65,7 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
         }
     }
     text.line(
-        fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>.+)$\" $scrimp_named;", upstream_prefix));
+        fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>[^+]+)\" $scrimp_named;", upstream_prefix));
     text.close();
     text.line(access_format);
     if (nginx_http(options).log == NginxLog::Named) {
@@ -207,7 +210,7 @@ void write_nginx_site(Text& text, const RenderOptions& options, std::string_view
 
 TrafficSource nginx_traffic() {
     return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new NginxTrafficReader); },
-            .names = [](const Routes& routes) { return upstream_names(routes); },
+            .names = nginx_upstream_names,
             .is_default = true};
 }
 

@@ -1,8 +1,6 @@
 // Applications without options share a server if they have the same port and certificate
 // (proxy/nginx/tls.h), because each server costs memory and time at a reload. The price is a
-// linear search for the upstream's name, at 12 ns a name, or 50 ns if all names have the same
-// length and beginning. That is nothing for a hundred applications, and 60 to 250 us a request for
-// the last of 5,000.
+// linear search for the upstream's name (proxy/nginx/upstream_names.h).
 //
 // Sites with options get other servers, which they share if their options are equal
 // (proxy/nginx/own_servers.h).
@@ -59,6 +57,7 @@
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/uploads.h"
+#include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/upstreams.h"
 #include "proxy/nginx/variables.h"
 

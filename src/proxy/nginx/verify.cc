@@ -27,6 +27,7 @@
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/upstream_names.h"
 #include "service/application/application.h"
 
 namespace scrimp::proxy {
@@ -213,7 +214,8 @@ class TextReader {
             Found& found = found_[name];
             const auto named = names_of_.find(name);
             if (!skip(name, upstream_prefix)) return std::nullopt;
-            auto parsed = service::Name::parse(named == names_of_.end() ? name : named->second);
+            auto parsed = service::Name::parse(named == names_of_.end() ? without_padding(name)
+                                                                        : named->second);
             if (!parsed) return std::nullopt;
             std::ranges::sort(found.domains);
             // An own server names its upstream in each location.

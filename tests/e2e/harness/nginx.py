@@ -119,7 +119,7 @@ def routes_of(text):
     which stand in it as comments."""
     text = text.replace("\n#| ", "\n")
     routes = {}
-    upstream = re.compile(r"^\s*upstream\s+scrimp_([^\s+]+)\s*\{(.*?)\}", re.M | re.S)
+    upstream = re.compile(r"^\s*upstream\s+scrimp_([^\s+]+)\+*\s*\{(.*?)\}", re.M | re.S)
     for name, body in upstream.findall(text):
         routes[name] = sorted(re.findall(r"^\s*server\s+(?!\S+ backup)([^\s;]+)", body, re.M))
     return routes
