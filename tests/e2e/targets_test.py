@@ -1,5 +1,6 @@
 """A site with several targets on one machine. SCRIMP_ENGINE names the proxy."""
 
+import pathlib
 import unittest
 
 import switch_test
@@ -56,6 +57,27 @@ class Targets(switch_test.SwitchCase):
         self.wait_served_by(self.second, third)
         self.type(self.lb, "set", WEB, "port", "8082")
         self.wait_served_by(third)
+
+    def test_one_target_is_drained_and_deployed_by_itself(self):
+        self.type(self.lb, "serve", WEB, "8080", "8081", "--name", "shop")
+        self.assertIn("8080, 8081", self.lb.must("drain", "shop", "--target", "9", status=FAILED))
+        self.assertNotIn("warning", self.lb.must("drain", WEB, "--target", "8081", "--wait"))
+        self.wait_served_by(self.lb.server)
+        self.lb.must("undrain", "shop", "--wait")
+        self.wait_served_by(self.lb.server, self.second)
+
+        command = command_of("deployments.md", "scrimplb deploy shop --target 8080")
+        gate = pathlib.Path(self.directory, "restarted")
+        deployment = self.command(self.lb, *command.split()[1:6],
+                                  "sh", "-c", f"until [ -e {gate} ]; do sleep 0.1; done")
+        deployment.wait_output("running the command")
+        self.lb.server.stop()
+        self.assertEqual({self.lb.get().backend for _ in range(12)}, {self.second.name})
+        self.lb.start_server()
+        gate.touch()
+        self.assert_ends(deployment, 0, "shop:8080 is healthy")
+        self.assertNotIn("only backend", deployment.output())
+        self.wait_served_by(self.lb.server, self.second)
 
     def test_a_busy_target_is_avoided_unless_round_robin_is_requested(self):
         flags = () if ENGINE == "nginx" else ("--balance", "least-conn")

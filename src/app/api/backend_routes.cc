@@ -26,6 +26,7 @@ using Goal = service::Deployment::Goal;
 
 struct Wish {
     std::optional<std::string> application{};
+    std::string target{};  ///< If it is set, `application` is the name of that instance.
     bool wait = false;
     std::optional<Duration> timeout{};
     std::optional<bool> on{};
@@ -47,6 +48,17 @@ std::optional<std::string> read_application_name(Fields& fields, const Backend& 
     const Result<std::string> name = admin::application_meant(backend.applications(), *typed);
     if (!name) fields.refuse("application", name.error().message);
     return name.value_or(*typed);
+}
+
+void read_target(Fields& fields, const Backend& backend, Wish& wish) {
+    const auto typed = fields.text("target");
+    if (!typed) return;
+    if (!wish.application) return fields.refuse("target", "needs an application");
+    if (!backend.must_serve(wish.application)) return;  // The action reports that.
+    const auto instance = service::instance_at(backend.applications(), *wish.application, *typed);
+    if (!instance) return fields.refuse("target", instance.error().message);
+    wish.application = *instance;
+    wish.target = *typed;
 }
 
 void read_wait(Fields& fields, Wish& wish) {
@@ -77,7 +89,7 @@ void read_maintenance_fields(Fields& fields, Wish& wish) {
 void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
     const auto progress = std::make_shared<AdminProgress>(reply);
     parts.deployments.begin(
-        goal, wish.application, wish.timeout,
+        goal, wish.application, wish.target, wish.timeout,
         {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
          .done =
              [progress](const service::DeploymentEnded& end) {
@@ -177,6 +189,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
             Wish wish;
             const Result<void> valid = read_body(request.body, [&](Fields& fields) {
                 wish.application = read_application_name(fields, *backend);
+                if (act != maintain) read_target(fields, *backend, wish);
                 read(fields, wish);
             });
             if (!valid) return reply->send(admin::problem(400, valid.error().message));

@@ -341,14 +341,15 @@ void Backend::apply(const Config& config, std::function<void()> known) {
     known_timer_.arm(runtime::now() + wait);
 }
 
-service::Conditions Backend::conditions() const {
+service::Conditions Backend::conditions(const std::optional<std::string>& subject) const {
     service::Conditions conditions;
     const std::map<std::string, service::Condition> known = health_.conditions();
     if (known.empty()) return conditions;
     const std::vector<std::string> names = service::instance_names(applications_);
     for (std::size_t i = 0; i < names.size(); ++i) {
         const auto found = known.find(names[i]);
-        if (found == known.end()) continue;
+        if (found == known.end() || (subject && !service::is_instance_of(names[i], *subject)))
+            continue;
         const service::Application& application = applications_[i];
         conditions.push_back({application.name, found->second});
         if (names[i] == application.name.text()) continue;
@@ -488,16 +489,19 @@ Result<void> Backend::resume(const std::optional<std::string>& application) {
     driver_.call(
         [&](Instant now, service::Health& health) { health.clear_draining(now, application); });
     const auto still = [&](const service::NamedCondition& each) {
-        return application && each.application.text() == *application &&
-               each.condition.state == service::Availability::Draining;
+        // A container that is stopping drains for a reason of its own.
+        return application && each.condition.reason == service::reason::draining;
     };
-    if (std::ranges::any_of(conditions(), still)) {
-        return fail(
-            named(application) +
-            " is drained together with all other applications; end that drain: scrimplb undrain");
+    if (std::ranges::any_of(conditions(application), still)) {
+        const std::string whole(service::application_of_instance(*application));
+        return fail(named(application) + " is drained together with all other " +
+                    (whole == *application ? "applications; end that drain: scrimplb undrain"
+                                           : "targets; end that drain: scrimplb undrain " + whole));
     }
-    cancel([&](const auto& which) { return !application || which == application; },
-           "is not safe to stop: its drain was ended");
+    const auto is_meant = [&](const std::optional<std::string>& which) {
+        return !application || (which && service::is_instance_of(*which, *application));
+    };
+    cancel(is_meant, "is not safe to stop: its drain was ended");
     return {};
 }
 
@@ -572,6 +576,9 @@ void Backend::keep(const std::string& sentence, const Said& said) {
 
 Result<void> Backend::must_serve(const std::optional<std::string>& application) const {
     if (!application || std::ranges::binary_search(names_, *application)) return {};
+    if (service::application_of_instance(*application) != *application &&
+        std::ranges::count(service::instance_names(applications_), *application) > 0)
+        return {};
     const std::vector<std::string_view> known(names_.begin(), names_.end());
     const std::string meant = suggestion(*application, known);
     return fail("this backend serves no application '" +

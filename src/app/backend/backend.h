@@ -92,7 +92,9 @@ class Backend {
     void apply(const Config& config, std::function<void()> known = [] {});
     /// Returns true while begin() or apply() has not called `known` yet.
     [[nodiscard]] bool awaits_checks() const { return known_ != nullptr; }
-    [[nodiscard]] service::Conditions conditions() const;
+    /// `subject` selects an application, or one entry of service::instance_names().
+    [[nodiscard]] service::Conditions conditions(
+        const std::optional<std::string>& subject = std::nullopt) const;
     /// The same with the marks of deployments, or of a node that stops.
     [[nodiscard]] service::Conditions announced_conditions() const;
     /// Pending until `application`, or every one, is announced with the result of its fresh check.
@@ -107,7 +109,8 @@ class Backend {
     void handle_answer(const service::ServingAnswer& answer);
 
     /// Announces that `application`, or every one, will stop. It stays out of service until
-    /// resume() or a restart. Fails if this backend does not serve it.
+    /// resume() or a restart. Fails if this backend does not serve it. Like the functions
+    /// below, it also takes one entry of service::instance_names().
     [[nodiscard]] Result<void> withdraw(const std::optional<std::string>& application);
     /// Calls withdraw(), then waits for the balancers. `done` is called once, perhaps before this
     /// returns. `progress` is called before that, whenever something changes.

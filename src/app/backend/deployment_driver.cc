@@ -20,6 +20,14 @@ using Goal = service::Deployment::Goal;
 /// `drain-timeout` may be 0s, which would let no step wait at all.
 constexpr Duration step_timeout_least = std::chrono::seconds{2};
 
+namespace {
+
+std::string application_of(const std::optional<std::string>& subject) {
+    return subject ? std::string(service::application_of_instance(*subject)) : "";
+}
+
+}  // namespace
+
 DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
                                    BalancerReports& reports, const service::BalancerList& balancers,
                                    runtime::PeerCalls& calls)
@@ -31,13 +39,15 @@ DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backe
 
 Result<void> DeploymentDriver::may_deploy(const std::string& application) const {
     for (const auto& [ticket, run] : runs_) {
+        const auto is_it = [&](const std::string& each) {
+            return application_of(each) == application;
+        };
         if (run.goal != Goal::Deploy ||
-            (run.application != application && !run.companions.contains(application)))
+            (!is_it(run.application.value_or("")) && std::ranges::none_of(run.companions, is_it)))
             continue;
         return fail("another deployment of " + application + " is under way on this machine");
     }
-    for (const service::NamedCondition& each : backend_.conditions()) {
-        if (each.application.text() != application) continue;
+    for (const service::NamedCondition& each : backend_.conditions(application)) {
         if (each.condition.state == Availability::Maintenance) {
             return fail(application + " is in maintenance here, so it would get no traffic " +
                         "afterwards; run your command without scrimplb deploy, or end maintenance "
@@ -48,9 +58,10 @@ Result<void> DeploymentDriver::may_deploy(const std::string& application) const 
 }
 
 void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& application,
-                             std::optional<Duration> timeout, Client client) {
+                             const std::string& target, std::optional<Duration> timeout,
+                             Client client) {
     Result<void> possible = backend_.must_serve(application);
-    if (possible && goal == Goal::Deploy) possible = may_deploy(application.value_or(""));
+    if (possible && goal == Goal::Deploy) possible = may_deploy(application_of(application));
     if (!possible) return client.done({false, possible.error().message});
     const std::int64_t ticket = runtime::random_call_number();
     service::Deployment deployment(
@@ -62,10 +73,13 @@ void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& applic
         if (goal != Goal::Deploy || socket.empty() || each.name.text() != application) continue;
         if (runtime::has_unix_listener(socket)) sockets.push_back(socket);
     }
-    std::set<std::string> companions = companions_of(goal, application.value_or(""), client);
-    runs_.emplace(ticket, Run{goal, application, std::move(deployment), std::move(client),
-                              reports_.watch(service::scope_of(application)), std::move(sockets),
-                              instances_of(application), std::move(companions)});
+    std::set<std::string> companions =
+        companions_of(goal, application_of(application), target, client);
+    runs_.emplace(ticket,
+                  Run{goal, application, std::move(deployment), std::move(client),
+                      reports_.watch(service::scope_of(
+                          application ? std::optional(application_of(application)) : std::nullopt)),
+                      std::move(sockets), instances_of(application), std::move(companions)});
     timer_.arm(runtime::now());
 }
 
@@ -85,16 +99,17 @@ bool DeploymentDriver::handle_command(std::int64_t ticket, const std::string& fa
 
 void DeploymentDriver::handle_undrained(const std::optional<std::string>& application) {
     for (const auto& [ticket, run] : runs_) {
-        if (run.goal != Goal::Drain || (application && run.application != application)) continue;
+        if (run.goal != Goal::Drain ||
+            (application && !service::is_instance_of(run.application.value_or(""), *application)))
+            continue;
         call(ticket, [](auto& drain) { drain.cancel("not safe to stop: the drain was ended"); });
     }
 }
 
 std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& application) const {
-    for (const service::NamedCondition& each : backend_.conditions()) {
-        const std::string& name = each.application.text();
-        if (application && name != *application) continue;
-        return name + " is not healthy: " +
+    if (const service::Conditions failing = backend_.conditions(application); !failing.empty()) {
+        const service::NamedCondition& each = failing.front();
+        return application.value_or(each.application.text()) + " is not healthy: " +
                admin::state_words(each.condition.state, each.condition.reason);
     }
     // After a change of its check, an application stays healthy until that has failed several
@@ -103,7 +118,9 @@ std::string DeploymentDriver::why_unhealthy(const std::optional<std::string>& ap
         const std::string name(service::application_of_instance(each.application));
         const bool is_doubtful = each.kind && each.condition.state == Availability::Healthy &&
                                  !(each.last && each.last->well);
-        if (!is_doubtful || (application && name != *application)) continue;
+        if (!is_doubtful ||
+            (application && !service::is_instance_of(each.application, *application)))
+            continue;
         return name + " has not passed its health check yet";
     }
     return "";
@@ -122,11 +139,17 @@ std::set<std::string> DeploymentDriver::instances_of(
 void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::AskBalancers& ask) {
     const auto round = std::make_shared<service::Deployment::Round>();
     std::map<std::string, Json> requests;
+    std::string instance;
+    for (const service::Application& each : backend_.applications()) {
+        if (service::instance_name(each) == run.application)
+            instance = service::instance_name(backend_.located(each));
+    }
     for (const auto& [balancer, can_report] : balancers_.all()) {
         const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
         round->answers.push_back({balancer, can_report});
         if (balancer != calls_.self()) round->answers.back().out_of_reach = backend_.local_names();
-        const service::RotationRequest request{run.application.value_or(""), wish, ticket};
+        const service::RotationRequest request{application_of(run.application), wish, ticket,
+                                               instance};
         if (can_report) requests[balancer] = struct_json(request);
     }
     const auto take = [round](const std::string& balancer, const Json* body) {
@@ -155,6 +178,7 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
 }
 
 std::set<std::string> DeploymentDriver::companions_of(Goal goal, const std::string& application,
+                                                      const std::string& target,
                                                       const Client& client) const {
     const auto others =
         service::sharing_target(backend_.applications(), backend_.conditions(), application);
@@ -162,9 +186,13 @@ std::set<std::string> DeploymentDriver::companions_of(Goal goal, const std::stri
     std::set<std::string> names;
     std::vector<std::string> labels;
     for (const auto& [name, site] : others) {
-        names.insert(name);
+        const Result<std::string> subject =
+            target.empty() ? name : service::instance_at(backend_.applications(), name, target);
+        if (!subject) continue;
+        names.insert(*subject);
         labels.push_back(name == site ? name : fmt::format("{} ({})", name, site));
     }
+    if (names.empty()) return {};
     const std::string shared = "the same target also serves " + shortened_list(labels);
     client.progress(goal == Goal::Deploy
                         ? shared + ", which this deployment includes"
@@ -195,8 +223,8 @@ void DeploymentDriver::end_drain(const Run& run) {
 }
 
 void DeploymentDriver::end_deployment(const Run& run, const service::DeploymentEnded& end) {
-    service::DeploymentNotice notice{run.companions, end.is_success};
-    notice.applications.insert(run.application.value_or(""));
+    service::DeploymentNotice notice{{application_of(run.application)}, end.is_success};
+    for (const std::string& each : run.companions) notice.applications.insert(application_of(each));
     for (const std::string& each : notice.applications) backend_.end_restart(each);
     (end.is_success ? runtime::log_info : runtime::log_warning)("deploy: " + end.sentence);
     for (const auto& [balancer, answers] : balancers_.all()) {

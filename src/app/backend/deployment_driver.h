@@ -37,9 +37,10 @@ class DeploymentDriver {
     DeploymentDriver(boost::asio::io_context& loop, Backend& backend, BalancerReports& reports,
                      const service::BalancerList& balancers, runtime::PeerCalls& calls);
 
+    /// `application` may be one entry of service::instance_names(), which `target` has selected.
     /// Without a timeout, each step has `drain-timeout`.
     void begin(service::Deployment::Goal goal, const std::optional<std::string>& application,
-               std::optional<Duration> timeout, Client client);
+               const std::string& target, std::optional<Duration> timeout, Client client);
     /// `failure` is empty after a success. Returns whether the deployment is still under way.
     bool handle_command(std::int64_t ticket, const std::string& failure);
     /// An operator has ended the drain of the application, or of all.
@@ -61,6 +62,7 @@ class DeploymentDriver {
     /// Returns the applications in service that share a target with this one, and reports them.
     [[nodiscard]] std::set<std::string> companions_of(service::Deployment::Goal goal,
                                                       const std::string& application,
+                                                      const std::string& target,
                                                       const Client& client) const;
     void begin_drain(std::int64_t ticket, const Run& run, const service::BeginDrain& drain);
     void end_drain(const Run& run);

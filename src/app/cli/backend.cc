@@ -45,6 +45,7 @@ constexpr const char* maint_footer =
 struct Words {
     AdminOptions admin{};
     std::string application{};
+    std::string target{};
     std::string reason{};
     std::string node{};
     std::string timeout{};
@@ -75,9 +76,17 @@ CLI::Option* add_timeout(CLI::App& command, Words& words) {
         ->type_name("DURATION");
 }
 
+void add_target(CLI::App& command, Words& words) {
+    command
+        .add_option("--target", words.target,
+                    "Only one of the application's targets, such as 8081 or 10.0.0.9:80")
+        ->type_name("TARGET");
+}
+
 int act(const Words& words, const std::string& target, Json body,
         const std::function<void(const std::string&)>& run = nullptr) {
     if (!words.application.empty()) body["application"] = words.application;
+    if (!words.target.empty()) body["target"] = words.target;
     if (!words.timeout.empty()) body["timeout"] = words.timeout;
     return act_and_print(words.admin, target, body, run);
 }
@@ -134,6 +143,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
                      "The command that restarts the application, after --")
         ->type_name("COMMAND")
         ->required();
+    add_target(*deployment, *deploys);
     add_timeout(*deployment, *deploys);
     add_where(*deployment, admin_of(deploys));
     deployment->footer(deploy_footer);
@@ -143,6 +153,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const drain =
         add_command(cli, "drain", "Stop sending new requests to an application", drains);
     drain->add_flag("--wait", drains->wait, "Wait until no balancer sends new requests");
+    add_target(*drain, *drains);
     drain->footer(drain_footer);
     verbs.push_back(
         {drain, [drains] { return act(*drains, "/v1/drain", {{"wait", drains->wait}}); }});
@@ -151,6 +162,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     CLI::App* const undrain = add_command(
         cli, "undrain", "End a drain, so that requests resume after a health check", resumes);
     undrain->alias("ready");
+    add_target(*undrain, *resumes);
     undrain->footer("Example:\n  scrimplb undrain shop --wait\n");
     undrain->add_flag("--wait", resumes->wait, "Wait until the balancers send requests again");
     add_timeout(*undrain, *resumes)->needs("--wait");

@@ -355,7 +355,7 @@ Condition Health::State::condition_of(const Watched& watched) const {
         if (said == maintenance.end()) continue;
         return {Availability::Maintenance, reason_with_words(reason::maintenance, said->second)};
     }
-    if (all_draining || draining.contains(application)) {
+    if (all_draining || draining.contains(application) || draining.contains(watched.name)) {
         return {Availability::Draining, std::string(reason::draining)};
     }
     if (!watched.is_held()) return watched.found;
@@ -409,7 +409,7 @@ void Health::set_subjects(Instant now, const std::vector<Subject>& subjects) {
     std::erase_if(state.shared_checks, [](const auto& each) { return each.second.expired(); });
     std::erase_if(state.draining, [&](const std::string& name) {
         return std::ranges::none_of(subjects, [&](const Subject& subject) {
-            return application_of_instance(subject.application) == name;
+            return is_instance_of(subject.application, name);
         });
     });
     state.run_what_is_due();
@@ -464,14 +464,15 @@ void Health::set_draining(Instant now, const std::optional<std::string>& applica
 void Health::clear_draining(Instant now, const std::optional<std::string>& application) {
     advance(state_->latest, now);
     if (application) {
-        state_->draining.erase(*application);
+        std::erase_if(state_->draining,
+                      [&](const std::string& each) { return is_instance_of(each, *application); });
     } else {
         state_->draining.clear();
         state_->all_draining = false;
     }
     // The operator expects it to be back, so it is checked like one that starts.
     for (auto& [name, watched] : state_->all) {
-        const bool is_meant = !application || application_of_instance(name) == *application;
+        const bool is_meant = !application || is_instance_of(name, *application);
         if (!is_meant || watched.found.state != Availability::Unhealthy) continue;
         watched.starts_until = now + starting_longest;
         if (watched.running.empty()) state_->schedule(watched, std::min(watched.check_at(), now));

@@ -9,7 +9,8 @@
 // maintenance, since it may have been restarted meanwhile.
 //
 // If a backend has several instances of an application, each has its own checks, under a name like
-// "shop:8080" (service::instance_names()). The operator's commands apply to all of them.
+// "shop:8080" (service::instance_names()). Maintenance applies to all of them. A drain can also
+// name one instance.
 //
 // Applications with identical checks share one run, and each of them receives its result.
 #pragma once
@@ -57,6 +58,11 @@ struct ConditionChanged {
     friend bool operator==(const ConditionChanged&, const ConditionChanged&) = default;
 };
 using HealthAction = std::variant<RunCheck, StopCheck, ConditionChanged>;
+
+/// `subject` is the name of an application or of one instance.
+[[nodiscard]] inline bool is_instance_of(std::string_view instance, std::string_view subject) {
+    return instance == subject || application_of_instance(instance) == subject;
+}
 
 struct Subject {
     std::string application;

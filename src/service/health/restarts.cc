@@ -5,16 +5,18 @@
 
 #include <fmt/format.h>
 
+#include "base/strings.h"
 #include "service/application/local.h"
+#include "text/text_format.h"
 
 namespace scrimp::service {
 
 void Restarts::begin(const std::string& application, Duration hold) {
-    restarts_[application] = {.hold = hold};
+    restarts_[std::string(application_of_instance(application))] = {.hold = hold};
 }
 
 void Restarts::end(const std::string& application) {
-    const auto found = restarts_.find(application);
+    const auto found = restarts_.find(std::string(application_of_instance(application)));
     if (found != restarts_.end()) found->second.has_ended = true;
 }
 
@@ -65,6 +67,28 @@ std::map<std::string, std::string> sharing_target(const std::vector<Application>
             others.erase(each.application.text());
     }
     return others;
+}
+
+Result<std::string> instance_at(const std::vector<Application>& applications,
+                                const std::string& name, std::string_view target) {
+    const std::vector<std::string> instances = instance_names(applications);
+    std::set<std::string> found;
+    std::set<std::string> targets;
+    for (std::size_t i = 0; i < applications.size(); ++i) {
+        if (applications[i].name.text() != name) continue;
+        const std::string& host = applications[i].options->application_host;
+        const std::string port = std::to_string(applications[i].application_port);
+        const std::string full = host.empty() ? port
+                                 : host.find(':') == std::string::npos
+                                     ? fmt::format("{}:{}", host, port)
+                                     : fmt::format("[{}]:{}", host, port);
+        if (equal_but_for_case(target, full)) return instances[i];
+        if (target == port) found.insert(instances[i]);
+        targets.insert(full);
+    }
+    if (found.size() == 1) return *found.begin();
+    return fail(fmt::format("must be one of the targets of {} on this machine: {}", name,
+                            shortened_list(targets)));
 }
 
 }  // namespace scrimp::service

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/result.h"
 #include "base/time.h"
 #include "service/application/conditions.h"
 
@@ -38,5 +39,10 @@ class Restarts {
 [[nodiscard]] std::map<std::string, std::string> sharing_target(
     const std::vector<Application>& applications, const Conditions& conditions,
     const std::string& name);
+
+/// Returns the entry of instance_names() for one target of the application. `target` is a port, or
+/// HOST:PORT.
+[[nodiscard]] Result<std::string> instance_at(const std::vector<Application>& applications,
+                                              const std::string& name, std::string_view target);
 
 }  // namespace scrimp::service

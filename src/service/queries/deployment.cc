@@ -322,7 +322,7 @@ void Deployment::await_traffic(Instant now, const Round& round) {
     std::vector<std::string> keepers;
     std::vector<std::string> earlier;
     for (const Answer& answer : round.answers) {
-        if (answer.out_of_reach.contains(subject_)) continue;
+        if (answer.out_of_reach.contains(std::string(application_of_instance(subject_)))) continue;
         const bool is_reserve =
             answer.report && !answer.report->applications.empty() &&
             std::ranges::all_of(answer.report->applications, &ApplicationReport::is_reserve);

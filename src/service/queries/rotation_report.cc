@@ -24,14 +24,21 @@ bool is_routed(std::span<const Route> served, const UpstreamStatus& status) {
     });
 }
 
+bool is_asked_about(const UpstreamStatus& status, const std::string& member,
+                    const std::string& instance) {
+    return status.member_name == member &&
+           (instance.empty() || instance_name(*status.application) == instance);
+}
+
 /// `pool`: the statuses of one route.
 ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> pool,
-                                std::span<const Route> served, const std::string& member) {
+                                std::span<const Route> served, const std::string& member,
+                                const std::string& instance) {
     ApplicationReport report;
     for (const UpstreamStatus& other : pool) {
-        if (other.member_name == member) continue;
+        if (is_asked_about(other, member, instance)) continue;
         const Availability state = other.condition.state;
-        if (report.other_machines.size() < reported_machines_max)
+        if (other.member_name != member && report.other_machines.size() < reported_machines_max)
             report.other_machines.insert(other.member_name);
         // Another balancer's local application never receives requests from this balancer, so a
         // drain must not wait for it.
@@ -53,11 +60,9 @@ ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> poo
 
 }  // namespace
 
-std::vector<ApplicationReport> report_applications(Instant now,
-                                                   std::span<const UpstreamStatus> statuses,
-                                                   std::span<const Route> served,
-                                                   const std::string& member,
-                                                   const std::string& application) {
+std::vector<ApplicationReport> report_applications(
+    Instant now, std::span<const UpstreamStatus> statuses, std::span<const Route> served,
+    const std::string& member, const std::string& application, const std::string& instance) {
     std::map<Name, ApplicationReport> reports;
     std::set<Endpoint> in_use;
     std::set<std::string> sockets_in_use;
@@ -70,12 +75,13 @@ std::vector<ApplicationReport> report_applications(Instant now,
             sockets_in_use.insert(own.application->options->application_socket);
         }
         if (!application.empty() && !equal_but_for_case(name.text(), application)) continue;
+        if (!is_asked_about(own, member, instance)) continue;
         // Without a route, backends of one name may differ in their domains.
         const auto pool = std::ranges::equal_range(
             statuses, own.shown(),
             [](const Application& a, const Application& b) { return pool_order(a, b) < 0; },
             &UpstreamStatus::shown);
-        const ApplicationReport others = report_others(now, pool, served, member);
+        const ApplicationReport others = report_others(now, pool, served, member, instance);
         const auto [at, is_new] = reports.try_emplace(name, others);
         ApplicationReport& report = at->second;
         const bool is_healthy = own.condition.state == Availability::Healthy;
@@ -116,6 +122,7 @@ void visit_fields(StructFields& json, RotationRequest& request) {
     json.required("application", request.application);
     json.named("wish", request.wish, TurnWish::StopAll);
     json.required("ticket", request.ticket);
+    json.unless_empty("instance", request.instance);
 }
 
 static void visit_fields(StructFields& json, ApplicationReport& report) {
@@ -142,8 +149,8 @@ void visit_fields(StructFields& json, RotationReport& report) {
 
 RotationReport Turns::report(Instant now, const RotationFacts& facts, const std::string& member,
                              const RotationRequest& request) {
-    RotationReport made{
-        report_applications(now, facts.statuses, facts.served, member, request.application)};
+    RotationReport made{report_applications(now, facts.statuses, facts.served, member,
+                                            request.application, request.instance)};
     const bool is_deployment = request.wish != TurnWish::None && made.applications.size() == 1;
     for (ApplicationReport& each : made.applications) {
         if (facts.is_proxy_silent) each.gets_traffic = false;

@@ -32,6 +32,9 @@ struct RotationRequest {
     std::string application{};  ///< Empty: all of the backend's.
     TurnWish wish = TurnWish::None;
     std::int64_t ticket = 0;  ///< Identifies a deployment.
+    /// The instance_name() of one target, as it is announced. The backend's other targets then
+    /// count as other backends. Versions before 0.5 ignore it.
+    std::string instance{};
 };
 
 inline constexpr std::size_t reported_machines_max = 20;
@@ -78,7 +81,7 @@ inline constexpr Duration start_longest = std::chrono::minutes{2};
 /// `served`: the routes that the proxy serves.
 [[nodiscard]] std::vector<ApplicationReport> report_applications(
     Instant now, std::span<const UpstreamStatus> statuses, std::span<const Route> served,
-    const std::string& member, const std::string& application);
+    const std::string& member, const std::string& application, const std::string& instance = "");
 
 void visit_fields(StructFields& json, RotationRequest& request);
 void visit_fields(StructFields& json, RotationReport& report);

@@ -41,6 +41,10 @@ void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
             back.insert(found->first);
         }
     }
+    for (auto& [name, restart] : restarts_) {
+        restart.ends_at =
+            back.contains(name) ? std::min(restart.ends_at, now + hold_for_other_targets) : never;
+    }
     const auto ended = std::erase_if(restarts_, [&](const auto& each) {
         if (restarting.contains(each.first)) return false;
         if (!back.contains(each.first)) failed.insert(each.first);
@@ -87,6 +91,9 @@ void HoldGate::cancel(HoldId id) {
 }
 
 void HoldGate::handle_deadline(Instant now) {
+    if (std::erase_if(restarts_, [now](const auto& each) { return each.second.ends_at <= now; }) >
+        0)
+        end_waiting({});
     std::erase_if(waiting_, [&](const Request& each) {
         if (each.until > now) return false;
         actions_.add({each.id, false});
@@ -101,6 +108,7 @@ void HoldGate::handle_deadline(Instant now) {
 Instant HoldGate::next_deadline() const {
     Instant next = released_.empty() ? never : release_at_;
     for (const Request& each : waiting_) next = std::min(next, each.until);
+    for (const auto& [name, restart] : restarts_) next = std::min(next, restart.ends_at);
     return next;
 }
 

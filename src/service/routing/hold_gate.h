@@ -35,6 +35,10 @@ inline constexpr std::size_t held_requests_max_small_proxy = 128;
 /// The pause between two releases. A full gate is empty after one second.
 inline constexpr Duration hold_release_interval = std::chrono::milliseconds{2};
 
+/// When one target is back, requests wait this long for the application's other targets, which may
+/// accept connections before they work.
+inline constexpr Duration hold_for_other_targets = std::chrono::seconds{3};
+
 enum class HoldId : std::uint64_t {};
 
 struct HoldEnded {
@@ -65,6 +69,7 @@ class HoldGate {
     struct Restart {
         Duration hold_time{};
         std::set<Endpoint> endpoints{};  ///< Where the proxy will send the waiting requests.
+        Instant ends_at = never;         ///< Set while only some of them are back.
     };
     struct Request {
         HoldId id;

@@ -121,6 +121,20 @@ TEST_F(HoldGateTest, keeps_requests_waiting_when_another_backend_takes_the_route
     EXPECT_EQ(run(), Ends{released(1)});
 }
 
+TEST_F(HoldGateTest, releases_requests_soon_if_only_one_of_two_targets_is_back) {
+    routes[shop].upstreams.push_back({"b1", *parse_ip("10.0.0.1", 9000)});
+    statuses.push_back({.application = &routes[shop].application,
+                        .endpoint = routes[shop].upstreams.back().endpoint,
+                        .condition = deploying_condition(30s)});
+    set(shop, deploying_condition(30s));
+    request(1);
+    EXPECT_EQ(run(10s), Ends{});
+    set(shop, {});
+    EXPECT_EQ(run(hold_for_other_targets - 1ms), Ends{});
+    EXPECT_EQ(run(1ms), Ends{released(1)});
+    EXPECT_FALSE(gate.is_closed());
+}
+
 TEST_F(HoldGateTest, keeps_requests_waiting_while_a_container_has_no_address) {
     set(shop, deploying_condition(30s));
     request(1);
