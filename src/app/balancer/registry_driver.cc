@@ -60,6 +60,7 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
                  [this](const auto& statuses) {
                      upstream_log_.log_changes(statuses);
                      upstreams_listener_(statuses);
+                     monitor_.set_upstreams(statuses);
                      outliers_.set_upstreams(statuses);  // Last, since it may change the registry.
                  }),
       timer_(loop, [this](Instant now) {

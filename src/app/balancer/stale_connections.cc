@@ -28,6 +28,12 @@ void StaleConnections::handle_kept(const Endpoint& endpoint) {
     arm();
 }
 
+void StaleConnections::handle_hung(const Endpoint& endpoint) {
+    waiting_.try_emplace(endpoint, table_().revision - 1);
+    handle_table(table_());
+    handle_served(served_);
+}
+
 void StaleConnections::handle_back(const Endpoint& endpoint) {
     waiting_.erase(endpoint);
     once_more_.erase(endpoint);
@@ -46,6 +52,7 @@ void StaleConnections::handle_table(const service::RoutingTable& table) {
 }
 
 void StaleConnections::handle_served(std::uint64_t revision) {
+    served_ = revision;
     std::erase_if(waiting_, [&](const auto& each) {
         const auto& [endpoint, last_revision] = each;
         if (last_revision >= revision) return false;

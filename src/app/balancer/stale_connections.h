@@ -43,6 +43,8 @@ class StaleConnections {
     void handle_silent(const Endpoint& endpoint, std::uint64_t revision);
     /// `endpoint` does not respond, but remains in the table.
     void handle_kept(const Endpoint& endpoint);
+    /// `endpoint` accepts connections, but completes no request. It is not in the current table.
+    void handle_hung(const Endpoint& endpoint);
     void handle_back(const Endpoint& endpoint);
     /// The proxy is about to receive this table.
     void handle_table(const service::RoutingTable& table);
@@ -60,6 +62,7 @@ class StaleConnections {
     std::map<Endpoint, std::uint64_t> waiting_;  ///< The last revision that contains the endpoint.
     std::map<Endpoint, Instant> once_more_;      ///< When to close connections again.
     std::map<Endpoint, Instant> kept_;  ///< When to look for another upstream; `never` afterwards.
+    std::uint64_t served_ = 0;
     runtime::DeadlineTimer timer_;
     bool has_failed_ = false;  ///< Only the first of consecutive failures is logged.
 };

@@ -10,6 +10,7 @@
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
+#include "service/routing/overload.h"
 #include "service/routing/registry.h"
 
 namespace scrimp::app {
@@ -31,6 +32,12 @@ UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,
               }),
       stale_connections_(loop, std::move(disconnect),
                          [this]() -> const service::RoutingTable& { return registry_.table(); }),
+      hung_(
+          loop,
+          [](const Endpoint& to) {
+              return runtime::classify_connections(to, runtime::LongLived::IsSilent);
+          },
+          [this](const Endpoint& endpoint) { stale_connections_.handle_hung(endpoint); }),
       timer_(loop, [this](Instant when) {
           monitor_.handle_deadline(when);
           run_actions();
@@ -59,6 +66,16 @@ void UpstreamMonitorDriver::handle_forgotten() {
 void UpstreamMonitorDriver::set_config(const service::UpstreamMonitorConfig& config) {
     monitor_.set_config(runtime::now(), config);
     run_actions();
+}
+
+void UpstreamMonitorDriver::set_upstreams(const std::vector<service::UpstreamStatus>& statuses) {
+    const std::set<Endpoint> before = std::exchange(suspects_, service::hung_upstreams(statuses));
+    for (const service::UpstreamStatus& each : statuses) {
+        if (each.condition.state == service::Availability::Healthy &&
+            before.contains(each.endpoint))
+            stale_connections_.handle_back(each.endpoint);
+    }
+    hung_.set_suspects(suspects_);
 }
 
 void UpstreamMonitorDriver::run_actions() {

@@ -12,12 +12,14 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/hung_upstreams.h"
 #include "app/balancer/stale_connections.h"
 #include "base/endpoint.h"
 #include "runtime/drivers/port_prober.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/upstream_history.h"
 #include "service/routing/upstream_monitor.h"
 
 namespace scrimp::app {
@@ -44,6 +46,8 @@ class UpstreamMonitorDriver {
     [[nodiscard]] bool keeps_offline(const std::string& shown_name) const {
         return monitor_.keeps_offline(shown_name);
     }
+    /// Takes Registry::statuses().
+    void set_upstreams(const std::vector<service::UpstreamStatus>& statuses);
     /// The proxy is about to get this table.
     void handle_table(const service::RoutingTable& table) {
         stale_connections_.handle_table(table);
@@ -71,6 +75,8 @@ class UpstreamMonitorDriver {
     service::UpstreamMonitor monitor_;
     runtime::PortProber prober_;
     StaleConnections stale_connections_;
+    HungUpstreams hung_;
+    std::set<Endpoint> suspects_;
     runtime::DeadlineTimer timer_;
 };
 

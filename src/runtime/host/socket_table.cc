@@ -175,9 +175,7 @@ struct TcpInfo {
 };
 static_assert(offsetof(TcpInfo, bytes_received) == 128);
 
-bool is_long_lived(nlmsghdr* header, LongLived sign) {
-    constexpr std::uint8_t keepalive_timer = 2;
-    constexpr std::uint32_t silent_milliseconds = 5000;
+TcpInfo tcp_info_in(nlmsghdr* header) {
     auto* const message = static_cast<inet_diag_msg*>(NLMSG_DATA(header));
     TcpInfo info{};
     auto* attribute = reinterpret_cast<rtattr*>(message + 1);
@@ -187,6 +185,12 @@ bool is_long_lived(nlmsghdr* header, LongLived sign) {
         std::memcpy(&info, RTA_DATA(attribute),
                     std::min<std::size_t>(sizeof info, RTA_PAYLOAD(attribute)));
     }
+    return info;
+}
+
+bool is_long_lived(const inet_diag_msg* message, const TcpInfo& info, LongLived sign) {
+    constexpr std::uint8_t keepalive_timer = 2;
+    constexpr std::uint32_t silent_milliseconds = 5000;
     if (info.bytes_received == 0) return false;  // The response has not begun.
     if (sign == LongLived::HasKeepalive) return message->idiag_timer == keepalive_timer;
     // Within one tick of the kernel's clock, the order is certain only for the first request.
@@ -262,9 +266,12 @@ Result<ConnectionCounts> classify_connections(const Endpoint& to, LongLived sign
     request.body.idiag_ext = 1U << (INET_DIAG_INFO - 1);
     ConnectionCounts counts;
     const auto take = [&](nlmsghdr* header) {
-        if (!leads_to(*static_cast<const inet_diag_msg*>(NLMSG_DATA(header)), to)) return;
+        const auto* const message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+        if (!leads_to(*message, to)) return;
+        const TcpInfo info = tcp_info_in(header);
         ++counts.all;
-        if (is_long_lived(header, sign)) ++counts.long_lived;
+        counts.bytes_received += info.bytes_received;
+        if (is_long_lived(message, info, sign)) ++counts.long_lived;
     };
     return for_each_socket(Socket(), request, take).map([&counts] { return counts; });
 }

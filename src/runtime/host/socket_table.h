@@ -33,6 +33,7 @@ enum class LongLived : std::uint8_t {
 struct ConnectionCounts {
     std::size_t all = 0;
     std::size_t long_lived = 0;
+    std::uint64_t bytes_received = 0;  ///< By all of them together.
 };
 [[nodiscard]] Result<ConnectionCounts> classify_connections(const Endpoint& to, LongLived sign);
 

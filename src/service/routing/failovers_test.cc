@@ -383,6 +383,28 @@ TEST_F(Overload, keeps_a_backend_only_while_it_completes_requests) {
     EXPECT_EQ(serving(), "primary");
 }
 
+TEST_F(Overload, does_not_prefer_a_slow_backend_to_one_that_may_be_slow_too) {
+    hear("primary", starting);
+    respond_for(1);
+    hear("second", late);
+    respond_for(10);
+    EXPECT_EQ(serving(), "primarysecond");
+    hear("primary", late);
+    respond_for(3);
+    EXPECT_EQ(serving(), "primarysecond");
+    EXPECT_TRUE(hung_upstreams(registry.statuses()).empty());
+    respond_for(3);
+    EXPECT_EQ(serving(), "second");
+}
+
+TEST_F(Overload, gives_up_the_requests_of_a_hung_backend_only_for_a_healthy_sibling) {
+    hear("second", late);
+    EXPECT_EQ(hung_upstreams(registry.statuses()), std::set{endpoint_of("second")});
+    hear("primary", late);
+    EXPECT_EQ(serving(), "standby");
+    EXPECT_TRUE(hung_upstreams(registry.statuses()).empty());
+}
+
 TEST_F(Overload, removes_a_hung_backend_and_a_failing_one_at_once) {
     hear("second", late);
     EXPECT_EQ(serving(), "primary");

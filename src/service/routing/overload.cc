@@ -66,4 +66,25 @@ std::vector<ProbeUpstream> overload_probes(std::span<const UpstreamStatus> statu
     return probes;
 }
 
+std::set<Endpoint> hung_upstreams(std::span<const UpstreamStatus> statuses) {
+    const auto is_hung = [](const UpstreamStatus& each) {
+        return !each.in_rotation && !each.is_reserve && each.routed != nullptr &&
+               has_requests(*each.routed) && each.condition.reason.starts_with(reason::timeout);
+    };
+    if (std::ranges::none_of(statuses, is_hung)) return {};
+    std::set<const Application*> served;
+    for (const UpstreamStatus& each : statuses) {
+        if (each.in_rotation && each.condition.state == Availability::Healthy)
+            served.insert(each.routed);
+    }
+    std::set<Endpoint> hung;
+    for (const UpstreamStatus& each : statuses) {
+        if (is_hung(each) && served.contains(each.routed)) hung.insert(each.endpoint);
+    }
+    for (const UpstreamStatus& each : statuses) {
+        if (each.in_rotation) hung.erase(each.endpoint);
+    }
+    return hung;
+}
+
 }  // namespace scrimp::service

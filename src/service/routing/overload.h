@@ -6,12 +6,17 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <span>
 #include <vector>
 
 #include "service/routing/outliers.h"
 
 namespace scrimp::service {
+
+/// While no backend of a site passes its checks, one that has just timed out keeps its traffic for
+/// this long, so that it can complete a request.
+inline constexpr Duration slow_proof_time = std::chrono::seconds{5};
 
 [[nodiscard]] bool has_timed_out(const Condition& announced);
 
@@ -35,5 +40,9 @@ class SlowUpstreams {
 
 /// Returns the probes for the routes on which more than half of the backends have timed out.
 [[nodiscard]] std::vector<ProbeUpstream> overload_probes(std::span<const UpstreamStatus> statuses);
+
+/// Returns the HTTP upstreams that were removed because they do not respond, and whose requests
+/// another upstream of the same group can take over.
+[[nodiscard]] std::set<Endpoint> hung_upstreams(std::span<const UpstreamStatus> statuses);
 
 }  // namespace scrimp::service

@@ -383,9 +383,17 @@ void Registry::State::collect_application(const std::string& name, const Announc
         }
     }
     if (is_simulated) return build.builder.add(*routed, member, endpoint, Fitness{});
-    if (has_timed_out(counts) && keeps_as_slow(name, application, endpoint)) counts = {};
+    const bool is_slow = has_timed_out(counts) && keeps_as_slow(name, application, endpoint);
+    if (is_slow) counts = {};
     const Observation seen = history.observe(latest, name, text, endpoint);
     Fitness fitness = fitness_of(latest, counts, seen);
+    fitness.is_slow = is_slow && is_chosen(fitness, Choice::Fit);
+    fitness.is_unproven = fitness.state == Availability::Initial;
+    if (fitness.state == Availability::Unhealthy && has_timed_out(counts) &&
+        latest < seen.changed_at + slow_proof_time) {
+        fitness.is_unproven = true;
+        shifts_at = std::min(shifts_at, seen.changed_at + slow_proof_time);
+    }
     const Prospect prospect =
         prospect_of(counts, seen, backend.confirmed, history.config().ejects_outliers);
     fitness.is_restarting = prospect == Prospect::Restarting;

@@ -20,6 +20,8 @@ bool is_chosen(const Fitness& candidate, Choice choice) {
     switch (choice) {
         case Choice::Fit:
             return state == Availability::Healthy && !candidate.damped;
+        case Choice::Slow:
+            return candidate.is_unproven || (state == Availability::Healthy && !candidate.damped);
         case Choice::Damped:
             return state == Availability::Healthy;
         case Choice::Hold:
@@ -33,6 +35,13 @@ bool is_chosen(const Fitness& candidate, Choice choice) {
 }
 
 Choice choose(std::span<const Fitness> candidates, OnAllUnhealthy policy) {
+    const auto is_proven = [](const Fitness& each) {
+        return is_chosen(each, Choice::Fit) && !each.is_slow;
+    };
+    // A backend whose checks have timed out is no better than one whose checks still may.
+    if (policy == OnAllUnhealthy::All && std::ranges::any_of(candidates, &Fitness::is_slow) &&
+        std::ranges::none_of(candidates, is_proven))
+        return Choice::Slow;
     for (const Choice choice : {Choice::Fit, Choice::Damped, Choice::Hold, Choice::FailOpen}) {
         if (choice == Choice::FailOpen && policy == OnAllUnhealthy::None) break;
         if (std::ranges::any_of(candidates,

@@ -58,10 +58,13 @@ struct Fitness {
     bool is_restarting = false;  ///< Prospect::Restarting (failovers.h).
     /// It gets no requests: it is a standby while the primaries serve, or the reverse.
     bool is_reserve = false;
+    bool is_slow = false;  ///< Its checks time out, but it counts as healthy (overload.h).
+    /// It has not been checked yet, or has had no time to show that it is only slow.
+    bool is_unproven = false;
 };
 
 /// Which group of backends gets the traffic, best first.
-enum class Choice : std::uint8_t { Fit, Damped, Hold, FailOpen, None };
+enum class Choice : std::uint8_t { Fit, Slow, Damped, Hold, FailOpen, None };
 [[nodiscard]] Choice choose(std::span<const Fitness> candidates, OnAllUnhealthy policy);
 /// Whether the backend belongs to the chosen group.
 [[nodiscard]] bool is_chosen(const Fitness& candidate, Choice choice);

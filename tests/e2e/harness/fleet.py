@@ -169,7 +169,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Length", "0")
         self.end_headers()
 
-    do_GET = do_POST = _answer
+    do_GET = do_POST = do_MOVE = _answer
 
     def log_message(self, *_: Any) -> None:
         pass
