@@ -23,8 +23,9 @@ bool RunningProxy::routes(const service::UpstreamStatus& status) const {
         return service::is_at(route.application, application.listen_port,
                               application.domains.front(),
                               service::paths_of(application).front()) &&
-               (route.upstreams.empty() || std::ranges::count(route.upstreams, status.endpoint,
-                                                              &service::Upstream::endpoint) > 0);
+               (is_catching_up || route.upstreams.empty() ||
+                std::ranges::count(route.upstreams, status.endpoint, &service::Upstream::endpoint) >
+                    0);
     });
 }
 

@@ -14,6 +14,8 @@ namespace scrimp::admin {
 struct RunningProxy {
     const service::RoutingTable* table;  ///< The table that the proxy serves, or null if unknown.
     bool has_configuration;
+    /// The proxy is about to load the latest table, so a site's earlier upstreams count too.
+    bool is_catching_up = false;
 
     /// Returns true if the proxy sends the requests of the upstream's route to that upstream.
     [[nodiscard]] bool routes(const service::UpstreamStatus& status) const;

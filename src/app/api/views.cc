@@ -300,8 +300,10 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
     const admin::ServedGuards guards(served);
-    const admin::RunningProxy running{sources_.balancer->proxy().served_table(),
-                                      sources_.balancer->proxy().has_configuration()};
+    const ProxyDriver& driver = sources_.balancer->proxy();
+    const proxy::RolloutView rollout = driver.rollout();
+    const admin::RunningProxy running{driver.served_table(), driver.has_configuration(),
+                                      rollout.pinned.empty() && rollout.failure.empty()};
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
     const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
     std::set<std::string> responsive = responsive_members(sources_.session());
