@@ -88,21 +88,25 @@ async def measure(clusters: dict[str, Cluster], names: list[str]) -> dict[str, R
 
 def report(name: str, results: Rounds) -> list[str]:
     """Prints the rows of one situation, and returns the goals that it misses."""
-    failed, mean = {}, {}
+    failed, failed_gets, mean = {}, {}, {}
     for product, rounds in results.items():
         outcomes = [each for outcomes in rounds for each in outcomes]
         seconds = [each.seconds for each in outcomes]
         failed[product] = sum(not each.backend for each in outcomes)
+        failed_gets[product] = sum(not each.backend for each in outcomes if each.method == "GET")
         mean[product] = statistics.mean(seconds)
         last_affected = statistics.median(
             max((each.sent_at for each in one if is_affected(each)), default=0) for one in rounds)
-        print(f"| {name} | {product} | {failed[product]} of {len(outcomes)} | {mean[product]:.2f} "
+        print(f"| {name} | {product} | {len(outcomes)} | {failed_gets[product]} "
+              f"| {failed[product] - failed_gets[product]} | {mean[product]:.2f} "
               f"| {statistics.quantiles(seconds, n=20)[-1]:.2f} "
               f"| {max(0, last_affected - SITUATIONS[name].spike_seconds):.1f} |")
     best = min((TRAEFIK, CADDY, HAPROXY), key=failed.__getitem__)
     misses = []
     if failed[OURS] > failed[best]:
         misses.append(f"{name}: {failed[OURS]} failures, and {best} has {failed[best]}")
+    if name == "hung" and failed_gets[OURS]:
+        misses.append(f"hung: {failed_gets[OURS]} GETs have failed")
     if name == "slow" and mean[OURS] > mean[TRAEFIK] / 2:
         misses.append(f"slow: the mean latency is {mean[OURS] / mean[TRAEFIK]:.2f} of Traefik's")
     return misses
@@ -126,8 +130,9 @@ def main() -> int:
         clusters = start_clusters(images, network, traefik)
         with inside(network.add_machine(images.create([], [])).name):
             results = asyncio.run(measure(clusters, arguments.situations * arguments.rounds))
-    print("| situation | product | failed | mean, s | p95, s | recovery, s |")
-    print("|---|---|---:|---:|---:|---:|")
+    print("| situation | product | requests | failed GETs | failed POSTs | mean, s | p95, s "
+          "| recovery, s |")
+    print("|---|---|---:|---:|---:|---:|---:|---:|")
     misses = [miss for name, rounds in results.items() for miss in report(name, rounds)]
     print("".join(f"\nMissed goal: {each}" for each in misses) or "\nAll goals are met.")
     return 1 if misses else 0

@@ -20,6 +20,7 @@ class Outcome:
     """Measured from the scheduled time."""
     backend: str
     """Empty if the request has failed."""
+    method: str
 
 
 def arrivals(chance: random.Random, rate: float, start: float, end: float) -> list[float]:
@@ -46,7 +47,8 @@ async def send(address: str, schedule: list[float]) -> list[Outcome]:
         await asyncio.sleep(start + due - time.monotonic())
         if time.monotonic() - start - due > LATE_SECONDS_MAX:
             raise RuntimeError("the client cannot keep its schedule, because the machine is busy")
-        backend = await _backend_of(address, "GET" if number % POST_EVERY else "POST")
-        return Outcome(due, time.monotonic() - start - due, backend)
+        method = "GET" if number % POST_EVERY else "POST"
+        backend = await _backend_of(address, method)
+        return Outcome(due, time.monotonic() - start - due, backend, method)
 
     return list(await asyncio.gather(*(request(*each) for each in enumerate(schedule))))
