@@ -44,6 +44,7 @@ declare -A suite_packages=(
     ['harness\.unattended']='pebble dnsmasq-base'
     ['harness\.browser']='chromium chromium-driver npm'
     ['harness\.caddy']=caddy
+    ['harness\.crossed']='podman runc netavark iptables busybox-static wireguard-tools wireguard-go'
     ['harness\.container']='podman runc netavark iptables busybox-static slirp4netns uidmap'
     ['harness\.container_hosts']="${image_packages[*]} docker-compose aardvark-dns pebble dnsmasq-base"
     ['harness\.dns_server']='dnsmasq-base iptables'

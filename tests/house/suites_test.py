@@ -118,6 +118,12 @@ class Jobs(unittest.TestCase):
     def test_every_event_and_fault_has_a_job(self):
         self.assertEqual(events_without_job(TABLE) | faults_without_job(TABLE), set())
 
+    def test_every_site_option_is_crossed_with_the_events(self):
+        options = importlib.import_module("harness.crossed.options")
+        schema = json.loads((ROOT / "packaging/scrimplb.schema.json").read_text())
+        self.assertCountEqual([*options.CROSSED, *options.OLDER_THAN_THE_TABLE],
+                              schema["definitions"]["application"]["properties"])
+
     def test_names_are_unique(self):
         names = [suite.name for suite in TABLE]
         self.assertEqual({name for name in names if names.count(name) > 1}, set())

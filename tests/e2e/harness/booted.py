@@ -188,6 +188,10 @@ class BootedMachine:
         """Returns the name under which the test can open a file of the running machine."""
         return pathlib.Path(f"/proc/{self._pid}/root{path}")
 
+    def enter_network(self) -> list[str]:
+        """Returns the words that run one of the test's own programs in the machine's network."""
+        return ["nsenter", f"--net=/proc/{self._pid}/ns/net"]
+
     def install(self, folder: pathlib.Path, *packages: str) -> None:
         """Installs or upgrades the named packages from the .deb files in `folder`."""
         for package in packages:

@@ -56,9 +56,10 @@ def pack_image(folder: pathlib.Path) -> pathlib.Path:
 class Engine:
     """`enter` leads into its machine's network. `is_rootless`: a Podman of the user nobody."""
 
-    def __init__(self, folder: pathlib.Path, enter: list[str], is_rootless: bool = False) -> None:
+    def __init__(self, folder: pathlib.Path, enter: list[str], is_rootless: bool = False,
+                 socket: pathlib.Path | None = None) -> None:
         folder.mkdir()
-        self.socket = folder / "engine.sock"
+        self.socket = socket or folder / "engine.sock"
         self.kind = "podman" if is_rootless else KIND
         self._folder = folder
         self._service: Process | None = None

@@ -1,9 +1,10 @@
 """The application behind every site. It runs on the machines: application.py NAME PORT
 
 Each response has the header `X-Served-By: NAME HOST`. /slow responds after SLOW_SECONDS, /crash
-drops the connection, and /socket is a WebSocket that sends a message every MESSAGE_SECONDS.
-The files /run/PORT.broken, /run/PORT.busy and /run/PORT.starts-slowly make it misbehave. The broken
-version forces HTTPS, so only requests with X-Forwarded-Proto see its error.
+drops the connection, /auth requires credentials, and /socket is a WebSocket that sends a message
+every MESSAGE_SECONDS. The files /run/PORT.broken, /run/PORT.busy and /run/PORT.starts-slowly make
+it misbehave. The broken version forces HTTPS, so only requests with X-Forwarded-Proto see its
+error.
 """
 
 import asyncio
@@ -32,6 +33,8 @@ def _has_mode(mode: str) -> bool:
 
 
 def _status_for(request: bytes) -> bytes:
+    if request.startswith(b"GET /auth ") and b"authorization:" not in request.lower():
+        return b"401 Unauthorized"
     if not _has_mode("broken"):
         return b"200 OK"
     if b"x-forwarded-proto:" not in request.lower():
@@ -66,7 +69,7 @@ async def _serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
                 case b"/health" if _has_mode("busy"):
                     await asyncio.sleep(5 * SLOW_SECONDS)
             writer.write(b"HTTP/1.1 %s\r\nContent-Length: 0\r\n%s\r\n"
-                         % (_status_for(request), identity))
+                         % (_status_for(request), b"" if b" /auth " in request else identity))
 
 
 async def _main() -> None:

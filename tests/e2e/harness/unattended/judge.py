@@ -8,8 +8,8 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 
 from ..size import WHOLE
-from .visitors import REGULARS, Visit
-from .world import SITES, Site
+from .visitors import REGULARS, Visit, Visitor
+from .world import Site
 
 SLACK_SECONDS = 0 if WHOLE else 20
 """The short form shares the machine with a compiler, and adds this to every stated time."""
@@ -38,8 +38,9 @@ class Judge:
     """Judges `visits` while the list grows. Each method that waits raises AssertionError as soon
     as a visit breaks a rule. All allowances end with the next settle()."""
 
-    def __init__(self, visits: list[Visit]) -> None:
+    def __init__(self, visits: list[Visit], regulars: Iterable[Visitor] = REGULARS) -> None:
         self._visits = visits
+        self._regulars = tuple(regulars)
         self._taken = 0
         self._pending: list[Visit] = []
         self._finished: list[Visit] = []
@@ -103,10 +104,11 @@ class Judge:
         """Names the visitors and backends that have had no successful visit after `since`."""
         good = [visit for visit in self._finished if visit.start > since and visit.succeeded]
         served = {visit.visitor for visit in good
-                  if visit.visitor.listens_to in ("", visit.backend)}
+                  if (visit.visitor.listens_to or visit.visitor.stays_on) in ("", visit.backend)}
         serving = {(visit.application, visit.backend) for visit in good}
-        return [*(str(visitor) for visitor in REGULARS if visitor not in served),
-                *(f"{site.name} on {name}" for site in SITES for name in site.machines
+        return [*(str(visitor) for visitor in self._regulars if visitor not in served),
+                *(f"{site.name} on {name}" for site in {each.site for each in self._regulars}
+                  for name in site.machines
                   if (site.name, name) not in serving)]
 
     def _delay_max(self, visit: Visit) -> float:

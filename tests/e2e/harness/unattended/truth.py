@@ -13,7 +13,7 @@ from typing import Any
 from ..wait import join
 from .judge import PROMPT_SECONDS, SLACK_SECONDS
 from .visitors import Visit, Visitor
-from .world import SITES, Site, World
+from .world import Site, World
 
 DELAY_SECONDS = 20 + SLACK_SECONDS
 """docs/monitoring.md states this delay."""
@@ -33,7 +33,7 @@ class Truth:
     def __init__(self, world: World, visits: list[Visit]) -> None:
         self._world = world
         self._visits = visits
-        self._samples: list[tuple[float, set[str]]] = []
+        self._samples: list[tuple[float, dict[str, Any]]] = []
         """The time of each status, and the sites that were down."""
 
     def _ask(self, route: str) -> Any:
@@ -51,7 +51,7 @@ class Truth:
                 with contextlib.suppress(AssertionError, OSError, subprocess.SubprocessError):
                     troubled = self._ask("status")["sites"]["troubled"]
                     self._samples.append((time.monotonic(), {
-                        each["name"] for each in troubled if each["state"] == "down"}))
+                        each["name"]: each for each in troubled if each["state"] == "down"}))
 
         thread = threading.Thread(target=watch, daemon=True)
         thread.start()
@@ -72,9 +72,9 @@ class Truth:
         """Raises AssertionError if they disagree for longer than the delay. Returns a summary."""
         events = self._ask("history")["events"]
         errors, outages, lag = [], 0, 0.0
-        for site in SITES:
+        for site in self._world.sites:
             failures = self._failures(site)
-            place = f"{site.domain}:{443 if site.has_tls else 80}"
+            place = f"{site.domain}:{site.listen_port}"
             recorded = [(_monotonic(each["at"]), _monotonic(each["until"])) for each in events
                         if each["kind"] == "outage" and place in each["places"]]
             outages += len(recorded)
@@ -88,7 +88,8 @@ class Truth:
                                                    and _is_near(moment, recorded)):
                     errors.append(f"{when}: an outage of {lasted:.0f} s is missing; down: {down}")
                 if (site.domain in down or is_recorded) and not _is_near(moment, failures):
-                    errors.append(f"{when}: it counts as down, but visitors were served")
+                    errors.append(f"{when}: it counts as down, but visitors were served: "
+                                  f"{down.get(site.domain, 'in the history')}")
         assert self._samples and not errors, "\n".join([*errors[:20], *map(str, events)])
         return (f"{len(self._samples)} statuses and {outages} recorded outages agree with the "
                 f"visits; status lagged by up to {lag:.1f} s")

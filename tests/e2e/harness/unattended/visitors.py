@@ -35,6 +35,9 @@ class Visitor:
     """A stranger has no password and comes from an address that the guards reject."""
     listens_to: str = ""
     """The backend to which this visitor keeps a WebSocket. The visitor sends nothing on it."""
+    cookie: str = ""
+    stays_on: str = ""
+    """The backend that the cookie selects."""
 
     def __str__(self) -> str:
         kind = (f"WebSocket to {self.listens_to}" if self.listens_to else
@@ -61,6 +64,7 @@ class Visit:
     application: str = ""
     backend: str = ""
     error: str = ""
+    cookie: str = ""
     is_disconnect: bool = False
     """True if an established WebSocket was closed."""
 
@@ -116,6 +120,17 @@ class Visitors:
                     time.sleep(0.1)
             yield
 
+    def rush(self, visitor: Visitor, count: int) -> list[Visit]:
+        """Sends `count` requests at once, and returns when all have ended."""
+        threads = [threading.Thread(target=self._visit, args=(visitor, threading.Event()))
+                   for _ in range(count)]
+        earlier = len(self.visits)
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            join(thread)
+        return [each for each in self.visits[earlier:] if each.visitor is visitor]
+
     def _repeat(self, visitor: Visitor, done: threading.Event) -> None:
         # Without jitter, round robin could send a visitor to the same backend every time.
         while not done.wait(random.uniform(0.5, 1.5) / visitor.per_second):
@@ -129,10 +144,11 @@ class Visitors:
         site = visitor.site
         lines = [f"GET {visitor.path} HTTP/1.1", f"Host: {site.domain}",
                  *([] if visitor.is_stranger else [_CREDENTIALS]),
+                 *([f"Cookie: {visitor.cookie}"] if visitor.cookie else []),
                  *(_UPGRADE if visitor.listens_to else []), "", ""]
         with contextlib.ExitStack() as stack:
             connection = stack.enter_context(socket.create_connection(
-                (self._world.balancer.address, 443 if site.has_tls else 80), TIMEOUT_SECONDS,
+                (self._world.balancer.address, site.listen_port), TIMEOUT_SECONDS,
                 (VISITOR if visitor.is_stranger else OFFICE, 0)))
             # Keep-alive probes detect a balancer that has lost power. They reach no backend.
             connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
@@ -160,8 +176,9 @@ class Visitors:
                 if not (line := response.readline()):
                     raise ConnectionError("closed without a response")
                 visit.status = int(line[9:12])
-                served_by = http.client.parse_headers(response).get("X-Served-By", " ")
-                visit.application, visit.backend = served_by.split(" ")
+                headers = http.client.parse_headers(response)
+                visit.application, visit.backend = headers.get("X-Served-By", " ").split(" ")
+                visit.cookie = headers.get("Set-Cookie", "").partition(";")[0]
             while (visit.status == 101 and visit.backend == visitor.listens_to
                    and not visit.error and not done.is_set()):
                 visit = dataclasses.replace(visit, start=time.monotonic(), end=None)

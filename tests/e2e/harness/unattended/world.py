@@ -42,6 +42,12 @@ class Site:
     guard: str = ""
     """The arguments of `scrimplb set` that protect `guarded_path`."""
     guarded_path: str = ""
+    tcp_port: int = 0
+    """The balancer's port, if it forwards the site as TCP."""
+
+    @property
+    def listen_port(self) -> int:
+        return self.tcp_port or (443 if self.has_tls else 80)
 
     @property
     def domain(self) -> str:
@@ -61,24 +67,26 @@ def sites_only_on(machine: BootedMachine) -> list[Site]:
     return [site for site in SITES if site.machines == (machine.name,)]
 
 
-def start_application(machine: BootedMachine, site: Site) -> None:
+def start_application(machine: BootedMachine, site: Site, unit: str = "") -> None:
+    unit = unit or site.name
     shutil.copy(application.__file__, machine.file("/srv"))
-    machine.file(f"/etc/systemd/system/{site.name}.service").write_text(
+    machine.file(f"/etc/systemd/system/{unit}.service").write_text(
         _UNIT.format(name=site.name, port=site.port))
-    machine.run(f"systemctl enable --now {site.name}; curl --silent --show-error --retry 60 "
+    machine.run(f"systemctl enable --now {unit}; curl --silent --show-error --retry 60 "
                 f"--retry-delay 1 --retry-connrefused http://127.0.0.1:{site.port}/")
 
 
 class World:
     """All sites are served when the constructor returns. `case` stops everything at its end."""
 
-    def __init__(self, case: BootedCase) -> None:
+    def __init__(self, case: BootedCase, sites: tuple[Site, ...] = SITES) -> None:
+        self.case, self.sites = case, sites
         self.receiver = case.enterContext(Receiver())
         self.balancer = case.boot_balancer(case.packages)
         self.tls = self._start_authority(case)
-        self.backends = [self._join(case, name) for name in ("b1", "b2")]
+        self.backends = [self.join(name) for name in ("b1", "b2")]
         self.machines = {machine.name: machine for machine in case.machines}
-        for site in SITES:
+        for site in sites:
             self._serve(site)
         for machine in case.machines:
             machine.run(f"scrimplb set notify {self.receiver.url}")
@@ -99,13 +107,16 @@ class World:
             f"scrimplb set automatic-https.directory https://{VISITOR}:{front.server_port}/dir")
         return with_quick_key_exchange(ssl.create_default_context(cadata=pebble.root()))
 
-    def _join(self, case: BootedCase, name: str) -> BootedMachine:
-        machine = case.boot(name)
-        machine.install(case.packages, "scrimplb")
+    def join(self, name: str) -> BootedMachine:
+        machine = self.case.boot(name)
+        self.set_up_backend(machine)
+        return machine
+
+    def set_up_backend(self, machine: BootedMachine, flags: str = "") -> None:
+        machine.install(self.case.packages, "scrimplb")
         self.balancer.run("scrimplb invite --print >/srv/invitation")
         shutil.copy(self.balancer.file("/srv/invitation"), machine.file("/srv"))
-        machine.run("scrimplb setup backend </srv/invitation")
-        return machine
+        machine.run(f"scrimplb setup backend {flags} </srv/invitation")
 
     def _serve(self, site: Site) -> None:
         name = site.domain if site.has_tls else f"http://{site.domain}"
