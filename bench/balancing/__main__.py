@@ -8,6 +8,7 @@ import argparse
 import asyncio
 import collections
 import contextlib
+import gc
 import os
 import pathlib
 import random
@@ -128,6 +129,9 @@ def main() -> int:
     with contextlib.ExitStack() as stack:
         network = Network(images, stack)
         clusters = start_clusters(images, network, traefik)
+        # One client serves all products, and must keep its schedule while they are overloaded.
+        os.nice(-10)
+        gc.set_threshold(100_000)
         with inside(network.add_machine(images.create([], [])).name):
             results = asyncio.run(measure(clusters, arguments.situations * arguments.rounds))
     print("| situation | product | requests | failed GETs | failed POSTs | mean, s | p95, s "

@@ -44,11 +44,15 @@ async def send(address: str, schedule: list[float]) -> list[Outcome]:
     start = time.monotonic()
 
     async def request(number: int, due: float) -> Outcome:
-        await asyncio.sleep(start + due - time.monotonic())
         if time.monotonic() - start - due > LATE_SECONDS_MAX:
             raise RuntimeError("the client cannot keep its schedule, because the machine is busy")
         method = "GET" if number % POST_EVERY else "POST"
         backend = await _backend_of(address, method)
         return Outcome(due, time.monotonic() - start - due, backend, method)
 
-    return list(await asyncio.gather(*(request(*each) for each in enumerate(schedule))))
+    requests = []
+    for number, due in enumerate(schedule):
+        if (pause := start + due - time.monotonic()) > 0:
+            await asyncio.sleep(pause)
+        requests.append(asyncio.create_task(request(number, due)))
+    return [await each for each in requests]
