@@ -133,6 +133,8 @@ class Changes(SharedCase):
             path.unlink()
         self.lb.start()
         b2.start()
+        self.lb.wait_problem("guards-lost")
+        self.lb.must("config", "unpin")
         self.wait_served_by(b2, "new")
         b2.stop()
         b3 = self.join("b3", domains=f"{WEB},{OTHER}")
