@@ -65,7 +65,7 @@ class Followed(OneMachine):
             self.follow(remove)
             self.assertEqual(self.files().keys(), {os.path.basename(self.lb.node.config_path)})
         self.assertIn("would write", self.follow(f"add {WEB} {port} --dry-run"))
-        self.follow(f"serve {WEB} {OTHER} {port} --password secret", typed="secret")
+        self.follow(f"serve {WEB},{OTHER} {port} --password secret", typed="secret")
         self.assertEqual([self.lb.get(each).status for each in (WEB, OTHER)], [401, 401])
         self.follow(f"redirect old.scrimp.test {WEB}")
         self.assertEqual(self.lb.get("old.scrimp.test").status // 100, 3)
@@ -108,6 +108,22 @@ class Followed(OneMachine):
                      rf"{WEB}/admin\n +basic-auth +ann \(passwords hidden\)", " rate-limit "):
             self.assertRegex(listing, line)
         self.assertIn("scrimplb unserve " + WEB, self.type(self.lb, "rm", "shop", status=FAILED))
+
+    def test_a_stray_word_gets_no_meaning(self) -> None:
+        before = self.files()
+        for stray in ("--hsts 3600", "--listen-port 8443 443", "admin", "users.txt",
+                      "basic-auth ann", "10.0.0.0/8"):
+            hint = self.type(self.lb, "serve", WEB, str(self.port), *stray.split(), status=USAGE)
+            self.assertNotIn("  scrimplb serve", hint, stray)
+        hint = self.type(self.lb, "https", WEB, str(self.port), "--allow", OFFICE, status=USAGE)
+        self.assertFalse([each for each in commands_in(hint)
+                          if each.startswith("scrimplb serve") and "--allow" not in each])
+        self.assertIn("belongs to the proxy", self.type(
+            self.lb, "serve", WEB, "443", str(self.port), status=1))
+        self.assertEqual(self.files(), before)
+        self.type(self.lb, "serve", WEB, str(self.port), "\u2014allow", f"\u201c{OFFICE}\u201d",
+                  "\u2013timeout", "1 minute")
+        self.assertEqual(self.lb.get().status, 403)
 
     def test_commands_that_show_something(self) -> None:
         self.type(self.lb, "serve", WEB, str(self.port))

@@ -16,6 +16,7 @@
 
 #include "app/cli/ask_node.h"
 #include "app/config/sections.h"
+#include "text/canonical.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -73,7 +74,12 @@ CLI::Option* add_timeout(CLI::App& command, Words& words) {
     return command
         .add_option("--timeout", words.timeout,
                     "The timeout of each step (default: the drain-timeout setting, or 30s)")
-        ->type_name("DURATION");
+        ->type_name("DURATION")
+        ->transform([](const std::string& typed) {
+            const Result<Json> spelled = canonical::duration(typed);
+            if (!spelled) throw CLI::ValidationError(spelled.error().message);
+            return spelled->get<std::string>();
+        });
 }
 
 void add_target(CLI::App& command, Words& words) {

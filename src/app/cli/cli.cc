@@ -26,6 +26,7 @@
 #include "proxy/engines.h"
 #include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
+#include "text/pasted_words.h"
 
 namespace scrimp::app {
 namespace {
@@ -299,7 +300,7 @@ std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
 }
 
 int run_command_line(const std::vector<std::string>& typed) {
-    const std::vector<std::string> words = with_usual_flags(typed);
+    const std::vector<std::string> words = with_usual_flags(plain_words(typed));
     if (const auto code = run_plain_verb(words)) return *code;
     std::string config_path = usual_config;
     bool enumerate = false;

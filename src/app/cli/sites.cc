@@ -1,6 +1,7 @@
 // `scrimplb serve`, `set`, `unset` and `unserve`.
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -135,6 +136,25 @@ void add_drop_guards(CLI::App& verb, SiteArguments& arguments, const char* help)
     verb.add_flag("--drop-guards", arguments.command.drop_guards, help);
 }
 
+/// A number after a flag is probably meant as that flag's value, as in `--hsts 3600`. It must not
+/// become a further target.
+Result<void> check_target_order(const CLI::App& verb) {
+    if (verb.count("more") == 0) return {};
+    const CLI::Option* before = nullptr;
+    for (const CLI::Option* const each : verb.parse_order()) {
+        const CLI::Option* const flag = std::exchange(before, each);
+        if (flag == nullptr || flag->get_positional() || !each->get_positional()) continue;
+        const std::string name = flag->get_name();
+        const bool is_switch = flag->get_items_expected_max() == 0;
+        if (each->get_name() == "more" ||
+            (each->get_name() == "port" && is_switch && find_site_option(name.substr(2)))) {
+            return fail(name + (is_switch ? " takes no value" : " takes one value") +
+                        ". To serve several targets, name them directly after the domain");
+        }
+    }
+    return {};
+}
+
 Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
     CLI::App& verb =
         add_site_verb(cli, "serve", "Serve an application, a folder or a device under a domain",
@@ -164,7 +184,9 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
                   "Apply these options to every backend of the site, and unset all other options. "
                   "A guard that `set` replaced does not return");
     add_application_flags(verb, arguments->flags);
-    return {&verb, [arguments] {
+    return {&verb, [arguments, &verb] {
+                if (const Result<void> placed = check_target_order(verb); !placed)
+                    return report_error(placed.error().message, exit_usage);
                 for (const std::string& each : arguments->values) arguments->target += "," + each;
                 return run_request(
                     read_serve_request(arguments->site, arguments->target, arguments->flags),

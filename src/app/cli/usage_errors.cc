@@ -14,6 +14,7 @@
 #include "base/lines.h"
 #include "plan/hints/words.h"
 #include "runtime/host/own_container.h"
+#include "service/application/option_rows.h"
 
 namespace scrimp::app {
 namespace {
@@ -91,6 +92,7 @@ plan::Grammar grammar_of(const CLI::App& cli) {
     }
     for (const Engine* const engine : engines())
         grammar.proxies.emplace_back(engine->traits().name);
+    service::for_each_guard([&grammar](const auto& row) { grammar.guards.emplace_back(row.key); });
     return grammar;
 }
 

@@ -3,6 +3,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include <array>
 #include <cstdio>
 #include <iostream>
 #include <thread>
@@ -14,6 +15,26 @@
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
+namespace {
+
+/// Reads until the terminal has been quiet for half a second, including a last line without its
+/// end. Otherwise the shell would run those lines, and keep them in its history.
+std::string rest_of_paste(termios mode) {
+    constexpr cc_t quiet_deciseconds = 5;
+    constexpr std::size_t kept_bytes_max = std::size_t{64} * 1024;
+    mode.c_lflag &= ~tcflag_t{ICANON};
+    mode.c_cc[VMIN] = 0;
+    mode.c_cc[VTIME] = quiet_deciseconds;
+    std::string text;
+    if (tcsetattr(STDIN_FILENO, TCSANOW, &mode) != 0) return text;
+    std::array<char, 4096> some{};
+    for (ssize_t got = 0; (got = read(STDIN_FILENO, some.data(), some.size())) > 0;) {
+        if (text.size() < kept_bytes_max) text.append(some.data(), static_cast<std::size_t>(got));
+    }
+    return text;
+}
+
+}  // namespace
 
 void CommandOptions::report(std::string_view topic, const std::string& text) const {
     std::FILE* const out = print_only ? stderr : stdout;
@@ -46,10 +67,11 @@ std::optional<std::string> ask_person(const std::string& question, Answer kind) 
     if (tcgetattr(STDIN_FILENO, &usual) != 0) return std::nullopt;
     termios hidden = usual;
     hidden.c_lflag = (hidden.c_lflag & ~tcflag_t{ECHO}) | ECHONL;
-    if (kind == Answer::Hidden) tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
+    if (kind != Answer::Shown) tcsetattr(STDIN_FILENO, TCSANOW, &hidden);
     std::cerr << question + ' ';
     std::string answer;
     std::getline(std::cin, answer);
+    if (kind == Answer::Pasted) answer += "\n" + rest_of_paste(hidden);
     tcsetattr(STDIN_FILENO, TCSANOW, &usual);
     const std::string_view given = trimmed(answer);
     return given.empty() ? std::nullopt : std::optional<std::string>(given);

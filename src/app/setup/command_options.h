@@ -2,6 +2,7 @@
 // --timeout, the lines that they print, and questions at a terminal.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -37,7 +38,8 @@ struct CommandOptions {
     [[nodiscard]] Result<void> retry(const std::function<Result<void>()>& attempt) const;
 };
 
-enum class Answer : bool { Shown, Hidden };
+/// `Pasted` is hidden too, and includes the further lines of a paste.
+enum class Answer : std::uint8_t { Shown, Hidden, Pasted };
 
 /// Nothing without a terminal.
 [[nodiscard]] std::optional<std::string> ask_person(const std::string& question,

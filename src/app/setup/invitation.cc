@@ -42,6 +42,18 @@ std::string standard_input(int wait_milliseconds) {
     return decode_text(text).value_or(text);
 }
 
+/// The user may paste a wrapped invitation line by line.
+std::string ask_for_invitation() {
+    std::string text = ask_person("Invitation (it is not shown):", Answer::Pasted).value_or("");
+    while (text.find("scrimp_") != std::string::npos && !service::parse_invitation(text)) {
+        const auto rest =
+            ask_person("It is incomplete. Paste the rest, or press Enter:", Answer::Pasted);
+        if (!rest) break;
+        text.append("\n").append(*rest);
+    }
+    return text;
+}
+
 Result<std::string> invitation_input(std::string_view argument, plan::SetupInvitationNeed need) {
     const char* const variable = std::getenv("SCRIMPLB_INVITATION");
     if (argument.empty() && variable != nullptr) argument = variable;
@@ -55,7 +67,7 @@ Result<std::string> invitation_input(std::string_view argument, plan::SetupInvit
     if (!argument.empty() && argument != "-") return std::string(argument);
     const bool asks = argument == "-" || need == plan::SetupInvitationNeed::Required;
     if (isatty(STDIN_FILENO) == 1) {
-        return asks ? ask_person("Invitation (it is not shown):", Answer::Hidden).value_or("") : "";
+        return asks ? ask_for_invitation() : "";
     }
     if (!asks && need == plan::SetupInvitationNeed::None) return "";
     return standard_input(asks ? -1 : pipe_wait_milliseconds);

@@ -8,6 +8,7 @@
 #include "app/setup/site_driver.h"
 #include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
+#include "plan/sites/proxy_ports.h"
 #include "plan/sites/serve.h"
 #include "plan/sites/served_values.h"
 #include "text/text_format.h"
@@ -61,6 +62,12 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
                   const CommandOptions& command) {
     Result<MachineState> machine = read_machine(node, request.site, request.target, command);
     if (!machine) return tl::unexpected(machine.error());
+    const proxy::RenderOptions& web = node.config.load_balancer_config.render;
+    if (const auto apart =
+            plan::check_not_proxy(request.target, request.more_targets, machine->facts.network,
+                                  {web.http_port, web.https_port, request.listen_port});
+        !apart)
+        return tl::unexpected(apart.error());
     auto domains = ask_about_domains(request, node, command);
     if (!domains) return tl::unexpected(domains.error());
     Result<plan::ServePlan> plan = plan::plan_serve(

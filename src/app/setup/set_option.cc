@@ -13,6 +13,7 @@
 #include "plan/sites/option_listing.h"
 #include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
+#include "plan/sites/proxy_ports.h"
 #include "service/application/options_json.h"
 #include "text/text_format.h"
 
@@ -75,6 +76,12 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     if (!machine) return tl::unexpected(machine.error());
     const Result<plan::SetPlan> plan = plan::plan_set(request, machine->facts);
     if (!plan) return tl::unexpected(plan.error());
+    const proxy::RenderOptions& web = node.config.load_balancer_config.render;
+    if (const auto apart = plan::check_not_proxy(
+            request.target, request.more_targets, machine->facts.network,
+            {web.http_port, web.https_port, plan->selection.instances[0]->application.listen_port});
+        !apart)
+        return tl::unexpected(apart.error());
     const auto changes = prepare_changes(*plan, *machine);
     if (!changes) return tl::unexpected(changes.error());
     const plan::Selection& selection = plan->selection;

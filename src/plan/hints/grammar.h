@@ -29,6 +29,7 @@ struct Grammar {
     std::vector<FlagSyntax> site_options{};
     std::vector<std::string> settings{};  ///< Of the node, with their sections: "tunnel.mtu".
     std::vector<std::string> proxies{};   ///< The values of `setup balancer --proxy`.
+    std::vector<std::string> guards{};    ///< The site options that restrict access.
 
     /// Finds a command by its name or an alias. Returns null if there is none.
     [[nodiscard]] const CommandSyntax* find_command(std::string_view name) const;

@@ -8,6 +8,7 @@
 
 #include "base/lines.h"
 #include "base/quoting.h"
+#include "base/strings.h"
 #include "plan/hints/foreign_commands.h"
 #include "plan/hints/foreign_options.h"
 #include "plan/hints/repair.h"
@@ -270,9 +271,32 @@ class HintFinder {
     int rewrites_ = 0;
 };
 
-}  // namespace
+/// Returns the guard that a typed word or flag may stand for, or an empty string.
+std::string guard_named_by(std::string_view word, const Grammar& grammar) {
+    const std::string name = normalized_word(trimmed(word.substr(0, word.find('=')), "-"));
+    const ForeignOption* const row = find_foreign_option("", name, true);
+    const std::vector<std::string_view> guards(grammar.guards.begin(), grammar.guards.end());
+    const std::string_view ours =
+        row != nullptr ? row->ours : corrected_word(name, guards).value_or("");
+    return std::ranges::count(guards, ours) > 0 ? std::string(ours) : "";
+}
 
-std::optional<Hint> hint_for_rejected(std::span<const std::string> typed, const Grammar& grammar) {
+/// Removes advice that would serve a site without a guard that was typed.
+std::optional<Hint> without_dropped_guard(std::optional<Hint> hint,
+                                          std::span<const std::string> typed,
+                                          const Grammar& grammar) {
+    if (!hint || hint->advice.find("  scrimplb serve ") == std::string::npos) return hint;
+    for (const std::string& word : typed) {
+        const std::string guard = guard_named_by(word, grammar);
+        if (hint->advice.find(guard) != std::string::npos) continue;
+        hint->advice = fmt::format(
+            "To protect a site, use --{} of this command:\n  scrimplb help serve\n", guard);
+        break;
+    }
+    return hint;
+}
+
+std::optional<Hint> find_for_rejected(std::span<const std::string> typed, const Grammar& grammar) {
     CommandLine line = CommandLine::split(typed, grammar);
     // The user of `help certs` wants to know the command, and nginx's `-s` comes before one.
     std::erase_if(line.flags, [](const TypedFlag& flag) { return is_one_of(flag.name, "h|help"); });
@@ -285,7 +309,7 @@ std::optional<Hint> hint_for_rejected(std::span<const std::string> typed, const 
     return Hint{finder.problem(), hint ? hint->advice : ""};
 }
 
-std::optional<Hint> hint_for_accepted(std::span<const std::string> typed, const Grammar& grammar) {
+std::optional<Hint> find_for_accepted(std::span<const std::string> typed, const Grammar& grammar) {
     const CommandLine line = CommandLine::split(typed, grammar);
     if (line.words.empty()) return std::nullopt;
     for (const ForeignCommand& row : foreign_commands()) {
@@ -301,6 +325,16 @@ std::optional<Hint> hint_for_accepted(std::span<const std::string> typed, const 
     }
     if (!is_one_of(line.words[0], "set|unset")) return std::nullopt;
     return hint_for_set(line.words[0], replaced(line, 1), grammar);
+}
+
+}  // namespace
+
+std::optional<Hint> hint_for_rejected(std::span<const std::string> typed, const Grammar& grammar) {
+    return without_dropped_guard(find_for_rejected(typed, grammar), typed, grammar);
+}
+
+std::optional<Hint> hint_for_accepted(std::span<const std::string> typed, const Grammar& grammar) {
+    return without_dropped_guard(find_for_accepted(typed, grammar), typed, grammar);
 }
 
 }  // namespace scrimp::plan

@@ -163,11 +163,7 @@ class CommandRepair {
                                                             : has_site || !sites_.empty()));
             (is_target ? targets_ : sites_).push_back(word);
         }
-        const auto may_be_value = [this](const std::string& site) {
-            return std::ranges::count(typed_.after_flags, site) > 0 &&
-                   (sites_.size() > 1 || !looks_like_site(site));
-        };
-        if (std::ranges::any_of(sites_, may_be_value))
+        if (has_stray_word())
             return Hint{problem_, fill_advice(notes_, typed_, grammar_) + help("options")};
         const bool needs_target = std::ranges::none_of(
             fixed_.flags, [](const TypedFlag& each) { return is_one_of(each.name, target_flags); });
@@ -182,6 +178,20 @@ class CommandRepair {
         fixed_.words = {site_argument()};
         fixed_.words.insert(fixed_.words.end(), targets_.begin(), targets_.end());
         return std::nullopt;
+    }
+
+    /// Returns true if a word would become a domain or a further target without being meant as one.
+    [[nodiscard]] bool has_stray_word() const {
+        const auto follows_flag = [this](const std::string& word) {
+            return std::ranges::count(typed_.after_flags, word) > 0;
+        };
+        if (targets_.size() > 1 && std::ranges::any_of(targets_, follows_flag)) return true;
+        if (sites_.size() == 1) return follows_flag(sites_[0]) && !looks_like_site(sites_[0]);
+        return std::ranges::any_of(sites_, [&](const std::string& site) {
+            const bool is_related = site == sites_[0] || site.ends_with("." + sites_[0]) ||
+                                    sites_[0].ends_with("." + site);
+            return follows_flag(site) || !looks_like_site(site) || !is_related;
+        });
     }
 
     /// `serve shop.example:8080` most likely names the application's port.

@@ -24,11 +24,12 @@ Bytes checksum_of(ByteView body) {
 }
 
 /// The bytes of the hexadecimal digits that `text` begins with. Mail and terminals break lines.
+/// A reply quotes them with '>', and quoted-printable ends them with '='.
 Bytes leading_hex(std::string_view text) {
     constexpr std::string_view hex_digits = "0123456789abcdefABCDEF";
     std::string digits;
     while (!text.empty()) {
-        const std::size_t space = space_size(text);
+        const std::size_t space = text.front() == '>' || text.front() == '=' ? 1 : space_size(text);
         if (space == 0 && hex_digits.find(text.front()) == std::string_view::npos) break;
         if (space == 0) digits += text.front();
         text.remove_prefix(std::max<std::size_t>(space, 1));
