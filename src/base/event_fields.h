@@ -20,4 +20,10 @@ using EventFields = std::vector<EventField>;
     return {{"kind", "routine"}};
 }
 
+/// For a line that tells what has happened to a site or to this node, and that `scrimplb events`
+/// therefore shows. Warnings without a kind are shown too.
+[[nodiscard]] inline EventFields news_event() {
+    return {{"kind", "news"}};
+}
+
 }  // namespace scrimp

@@ -51,7 +51,12 @@ Result<std::string> make_check(std::string_view request) {
                                        .direct = true,
                                        .connect_timeout = timeout + time_beyond});
     if (!response) return tl::unexpected(response.error());
-    return "HTTP/1.1 " + std::to_string(response->status) + "\r\n\r\n" + response->body;
+    std::string head = "HTTP/1.1 " + std::to_string(response->status) + "\r\n";
+    for (const auto& [name, value] : response->headers) {
+        if (name == "location" || name == "set-cookie")
+            head.append(name).append(": ").append(value).append("\r\n");
+    }
+    return head + "\r\n" + response->body;
 }
 
 Result<std::string> make_post(std::string_view request) {

@@ -22,8 +22,6 @@
 #include "helpers/rows.h"
 #include "helpers/settings.h"
 #include "seed/document.h"
-#include "service/health/lookups.h"
-#include "text/json_writer.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -267,33 +265,6 @@ Result<std::vector<Endpoint>> look_up_addresses(const NameSource& source, const 
         return server ? ask_server(*server, name, family) : ask_system(name, family);
     });
     return answer ? *answer : no_answer(name, source.server, "timed out");
-}
-
-Result<std::string> resolve_names(std::string_view request) {
-    return parse_struct<service::Lookups>(request).map([](service::Lookups lookups) {
-        const auto end = std::chrono::steady_clock::now() + std::chrono::seconds{20};
-        // A domain whose name servers are down must not use up the time of the others.
-        constexpr std::chrono::seconds name_timeout{3};
-        for (service::Lookup& each : lookups.all) {
-            const auto now = std::chrono::steady_clock::now();
-            const auto found = now >= end ? no_answer(each.name, std::nullopt, "timed out")
-                                          : look_up_addresses({.end = now + name_timeout},
-                                                              each.name, std::nullopt);
-            if (found) {
-                for (const Endpoint& address : *found) each.addresses.insert(address.ip_text());
-            } else if (found.error().message !=
-                       no_such_name(each.name, std::nullopt).value().message) {
-                each.error = found.error().message;
-            } else if (const auto asked = look_up_records({.end = now + name_timeout}, each.name,
-                                                          RecordType::Cname);
-                       !asked) {
-                // With a module after `dns` in nsswitch.conf, an unreachable server looks like a
-                // missing name.
-                each.error = asked.error().message;
-            }
-        }
-        return json_text(struct_json(std::move(lookups)));
-    });
 }
 
 Result<std::vector<Service>> look_up_services(const NameSource& source, const std::string& name) {

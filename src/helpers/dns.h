@@ -69,7 +69,7 @@ struct NameSource {
 [[nodiscard]] Result<std::vector<Service>> look_up_services(const NameSource& source,
                                                             const std::string& name);
 
-enum class RecordType : std::uint8_t { Ns = 2, Cname = 5, Txt = 16 };
+enum class RecordType : std::uint8_t { A = 1, Ns = 2, Cname = 5, Txt = 16, Aaaa = 28 };
 
 /// `name` is whole, without the last dot. One that does not exist yields an empty answer.
 [[nodiscard]] Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& name,

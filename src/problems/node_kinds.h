@@ -128,8 +128,14 @@ inline constexpr ProblemKind connection_limit_reached{
 inline constexpr ProblemKind site_overloaded{
     "site-overloaded", ProblemSeverity::Error, "A site has too many concurrent requests",
     "The proxy rejects further requests for this site, so that the other sites keep working. "
-    "Restart the application if it hangs. Otherwise, raise `worker_connections` as the message "
-    "describes."};
+    "Restart the application if it hangs. Otherwise, raise the site's `concurrency-limit` or "
+    "`worker_connections`, as the message describes."};
+
+inline constexpr ProblemKind alerts_undelivered{
+    "alerts-undelivered", ProblemSeverity::Warning, "Alerts cannot be delivered",
+    "The URL or the command in `notify` did not accept the last message, so you may miss an "
+    "outage. Run `scrimplb set notify` with the correct value, which also sends a test message. "
+    "The node retries every few minutes."};
 
 inline constexpr ProblemKind conntrack_table_full{
     "conntrack-table-full", ProblemSeverity::Error, "The connection tracking table is full",
@@ -165,6 +171,7 @@ inline constexpr std::array node_kinds{
     &gossip_unencrypted,    &backends_unreachable, &pin_lost,
     &proxy_limitation,      &connection_limit_low, &connection_limit_reached,
     &site_overloaded,       &conntrack_table_full, &failover_update_failed,
-    &failover_address_dead, &failover_limited,     &guards_lost};
+    &failover_address_dead, &failover_limited,     &guards_lost,
+    &alerts_undelivered};
 
 }  // namespace scrimp::problems

@@ -10,8 +10,9 @@ namespace scrimp::problems {
 inline constexpr ProblemKind proxy_not_running{
     "proxy-not-running", ProblemSeverity::Error, "The reverse proxy is not running",
     "The reverse proxy on the balancer does not respond, so no site is served. Start it with the "
-    "`systemctl restart` command that the message shows. If it fails to start, `systemctl status` "
-    "shows why, and `scrimplb doctor` names any other program that uses port 80 or 443."};
+    "`systemctl restart` command that the message shows. If the message names an error in a "
+    "configuration file, correct that first. `scrimplb doctor` names any other program that uses "
+    "port 80 or 443."};
 
 inline constexpr ProblemKind proxy_replaced{
     "proxy-replaced", ProblemSeverity::Error, "Another program has taken the proxy's port",

@@ -41,6 +41,13 @@ inline constexpr ProblemKind app_errors{
     "In the last minute, many requests failed or received a 5xx status. The application's log "
     "should show why. `scrimplb logs SITE` lists the requests."};
 
+inline constexpr ProblemKind page_broken{
+    "page-broken", ProblemSeverity::Error, "The front page no longer works",
+    "The balancer has visited the site twice, and met an endless redirect or an error status that "
+    "the page did not return before. Check the application's base URL and its allowed hosts. If a "
+    "new 4xx status is intended, the problem ends once visitors receive other pages. To stop these "
+    "visits, run `scrimplb set SITE health-check false`."};
+
 inline constexpr ProblemKind app_starting{"app-starting", ProblemSeverity::Warning,
                                           "The application has not passed a health check yet",
                                           "This is normal for a few seconds after a start. If this "
@@ -81,8 +88,8 @@ inline constexpr ProblemKind folder_unreadable{
 
 inline constexpr ProblemKind dns_record_lost{
     "dns-record-lost", ProblemSeverity::Error, "The site's DNS record was deleted or changed",
-    "The domain resolved before. It now has no address, or one that does not lead to a balancer. "
-    "Restore the A or AAAA record, and check that the domain has not expired. If you have added a "
+    "The domain no longer has an address, or one of its addresses does not lead to a balancer. "
+    "Correct the A or AAAA record, and check that the domain has not expired. If you have added a "
     "CDN, list its networks in `trusted-proxies`. If the site has moved, remove it with `scrimplb "
     "unserve`."};
 
@@ -165,12 +172,12 @@ inline constexpr ProblemKind maintenance{
     "undrain`."};
 
 inline constexpr std::array site_kinds{
-    &app_not_listening,    &app_loopback_only,    &app_timeout,          &app_unreachable,
-    &app_tls_failed,       &app_errors,           &app_starting,         &app_held_back,
-    &health_check_failed,  &health_check_not_run, &container_not_ready,  &folder_missing,
-    &folder_unreadable,    &dns_record_lost,      &site_without_backend, &site_drained,
-    &site_conflict,        &site_not_allowed,     &site_rejected,        &guards_differ,
-    &auth_allows_everyone, &standby_active,       &standby_down,         &maintenance,
-    &option_superseded,    &option_conflict,      &balancers_differ};
+    &app_not_listening, &app_loopback_only,    &app_timeout,          &app_unreachable,
+    &app_tls_failed,    &app_errors,           &page_broken,          &app_starting,
+    &app_held_back,     &health_check_failed,  &health_check_not_run, &container_not_ready,
+    &folder_missing,    &folder_unreadable,    &dns_record_lost,      &site_without_backend,
+    &site_drained,      &site_conflict,        &site_not_allowed,     &site_rejected,
+    &guards_differ,     &auth_allows_everyone, &standby_active,       &standby_down,
+    &maintenance,       &option_superseded,    &option_conflict,      &balancers_differ};
 
 }  // namespace scrimp::problems

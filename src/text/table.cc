@@ -19,6 +19,23 @@ std::size_t columns_of(std::string_view text) {
     return columns;
 }
 
+void TextTable::add_note(std::string_view note) {
+    constexpr std::size_t terminal_columns = 80;
+    const std::string text = unescaped(note);
+    std::string& lines = notes_[rows_.size() - 1];
+    std::string line = " ";
+    for (std::size_t begin = 0, end = 0; begin < text.size(); begin = end + 1) {
+        // A command within backticks stays on one line, so that it can be copied.
+        const std::size_t quoted = text[begin] == '`' ? text.find('`', begin + 1) : begin;
+        end = std::min(text.find(' ', quoted == std::string::npos ? begin : quoted), text.size());
+        const std::string_view word = std::string_view(text).substr(begin, end - begin);
+        if (line.size() > 1 && columns_of(line) + columns_of(word) >= terminal_columns)
+            lines.append(std::exchange(line, " ")).append("\n");
+        line.append(" ").append(word);
+    }
+    if (line.size() > 1) lines.append(line).append("\n");
+}
+
 std::string TextTable::text(std::size_t indent) const {
     std::vector<std::size_t> widths(rows_.front().size());
     for (const Row& row : rows_) {
@@ -37,6 +54,8 @@ std::string TextTable::text(std::size_t indent) const {
         }
         text.erase(text.find_last_not_of(' ') + 1);
         text += '\n';
+        const auto notes = notes_.find(static_cast<std::size_t>(&row - rows_.data()));
+        if (notes != notes_.end()) text += notes->second;
     }
     return text;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,12 +22,15 @@ class TextTable {
     explicit TextTable(Row headings) { rows_.push_back(std::move(headings)); }
     /// The row must have as many cells as there are headings.
     void add(Row row) { rows_.push_back(std::move(row)); }
+    /// Adds indented lines below the last row, which are wrapped to fit a terminal.
+    void add_note(std::string_view note);
     [[nodiscard]] bool empty() const { return rows_.size() == 1; }
     /// One line for each row, headings first, indented by that many spaces.
     [[nodiscard]] std::string text(std::size_t indent = 0) const;
 
   private:
     std::vector<Row> rows_;
+    std::map<std::size_t, std::string> notes_;  ///< By the index of their row.
 };
 
 }  // namespace scrimp

@@ -76,10 +76,10 @@ class Explain(ClusterCase):
 
         well = os.path.join(self.cluster.directory, "well")
         self.announce(b2, {**web, "health-check": {**CHECK, "command": ["test", "-e", well]}})
-        self.assert_explained("b2", UNSERVED, "its health check fails", "Target.CommandFailed")
+        self.assert_explained("b2", UNSERVED, "its health check fails", "its check command fails")
         # The last one that is left is tried all the same.
         scrimplb("maint", "on", "web", "--reason", "x", "--config-file", b1.node.config_path)
-        self.assert_explained("web", UNSERVED, "is down: ", "[health-check-failed]",
+        self.assert_explained("web", SERVED, "is degraded", "[health-check-failed]",
                               "command of web on b2",
                               "gets traffic, although its health check fails")
         scrimplb("maint", "off", "--config-file", b1.node.config_path)
@@ -127,7 +127,7 @@ class Explain(ClusterCase):
     def test_events_are_told_and_followed(self):
         _, b2 = self.start("b1", "b2")
         balancer = self.cluster.balancer
-        told = scrimplb("events", "--config-file", balancer.config_path).stdout
+        told = scrimplb("logs", "--config-file", balancer.config_path).stdout
         self.assertIn("starts as load balancer balancer", told.splitlines()[0])
         self.assertIn(" member joined: b2 at ", told)
         self.assertIn(" rollout activated: ", told)
@@ -136,7 +136,7 @@ class Explain(ClusterCase):
         self.assertEqual([event["number"] for event in events], list(range(1, len(events) + 1)))
         latest = str(events[-1]["number"])
 
-        with subprocess.Popen([SCRIMPLB, "events", "--follow", "--since", latest,
+        with subprocess.Popen([SCRIMPLB, "logs", "--follow", "--since", latest,
                                "--config-file", balancer.config_path],
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as follow, \
                 socket.socket(socket.AF_UNIX) as browser:

@@ -209,7 +209,7 @@ class Neighbours(ClusterCase):
         self.addCleanup(os.killpg, other.pid, signal.SIGKILL)
         wait_until(lambda: len(children_of(other.pid)) >= 5, 10, "it has old workers")
         self.cluster.start_balancer()
-        self.assertEqual(self.cluster.balancer.log_lines("a rollout waits"), [])
+        self.assertEqual(self.cluster.balancer.log_lines("a change waits"), [])
 
 
 class Generations(ClusterCase):

@@ -77,7 +77,7 @@ class Openings(FleetCase):
         self.assertEqual(self.lb.get(path="/admin", source=OFFICE).status, 200)
         self.assertIn("2 of 2 sites up", self.lb.must("status"))
         self.assertIn("allow at /admin", self.b1.must("apps"))
-        self.assertRegex(self.lb.must("apps"), rf"{WEB} +none\n.*{ADMIN} +allow\n")
+        self.assertRegex(self.lb.must("apps"), rf" none\n(  at {WEB}\n)?.* allow\n  at {ADMIN}\n")
         self.assertEqual(self.lb.must("explain", ADMIN).count(" is up"), 1)
         self.type(self.b1, "set", WEB, "basic-auth", USER)
         self.type(self.b1, "set", f"https://{WEB.upper()}/", "Read_Timeout=4h")

@@ -145,7 +145,7 @@ class Operator(ClusterCase):
 
         check = wait_until(lambda: own()["check"] if "found" in own()["check"] else None, 10, "a check")
         self.assertEqual((check["type"], check["found"]), ("tcp", "well"))
-        self.assertIn("tcp: succeeded in", ask(b2.node, "apps").stdout)
+        self.assertRegex(ask(b2.node, "apps").stdout, r"tcp: [0-9.]+ m?s")
 
         self.assert_says(b2.node, DONE, "weight", "web", "10", containing="weight of 'web' is 10")
         wait_until(lambda: self.route()["b2"]["weight"] == 10, 20, "it is announced")

@@ -46,9 +46,14 @@ function charts() {
 }
 
 function requestCharts({ from, hours, events: all }) {
-    const size = CHART_BAR_HOURS.find((each) => hours.length / each <= CHART_BARS_MAX);
-    const bars = Array.from({ length: hours.length / size }, (_, i) => sumOfHours(hours.slice(i * size, (i + 1) * size)));
-    const frame = { bars, start: Date.parse(from), step: size * HOUR_MS, marked: all };
+    // The charts start with the history, so a new balancer does not show a month of nothing.
+    const first = hours.findIndex((each) => "requests" in each);
+    const length = first < 0 ? 1 : hours.length - first;
+    const size = CHART_BAR_HOURS.find((each) => length / each <= CHART_BARS_MAX);
+    const count = Math.ceil(length / size);
+    const skipped = hours.length - count * size;
+    const bars = Array.from({ length: count }, (_, i) => sumOfHours(hours.slice(skipped + i * size, skipped + (i + 1) * size)));
+    const frame = { bars, start: Date.parse(from) + skipped * HOUR_MS, step: size * HOUR_MS, marked: all };
     const total = sumOfHours(hours);
     const about = total.isEstimated ? "about " : "";
     const key = (kind, words) => h("span", h(`i.${kind}`), words);
@@ -58,7 +63,7 @@ function requestCharts({ from, hours, events: all }) {
         chart(frame, "Errors", `${compact.format(total["5xx"])} 5xx, ${about}${compact.format(total["4xx"])} 4xx`,
             { "5xx": "bad", "4xx": "idle" }),
         chart(frame, "Latency", `mean ${about}${total.ms} ms`, { ms: "plain" }),
-        h("p.axis", [0, bars.length / 2].map((i) => h("span", dayAndTime.format(frame.start + i * frame.step))),
+        h("p.axis", (count > 1 ? [0, count / 2] : [0]).map((i) => h("span", dayAndTime.format(frame.start + i * frame.step))),
             h("span", "now")),
         h("figcaption", h("span", `${counted(size, "hour")} per bar`), key("bad", "5xx"), key("idle", "4xx"),
             key("outage", "outage"), key("deployment", "deployment"), key("unknown", "unknown"),
@@ -95,7 +100,7 @@ function siteEventList({ events: all, omitted_events: omitted }) {
     return [
         all.length > 0 && h("ol", { "aria-label": "Outages, deployments and access changes" }, first.map(({ kind, at, text }) =>
             h("li", h("time", { datetime: at, title: at }, dayAndTime.format(new Date(at))),
-                h("p", kind === "outage" && [mark("down"), " "], withoutReasonCodes(text))))),
+                h("p", kind === "outage" && [mark("down"), " "], text)))),
         more,
         !more && omitted > 0 && empty(`The history has omitted ${counted(omitted, "event")}.`),
     ];

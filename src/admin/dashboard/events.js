@@ -1,25 +1,22 @@
 // What happened lately, the latest first: why did it reload at 03:12?
 
 const EVENTS_SHOWN = 100;
-/** What follows from another event, or is no news: shown with all, and to those who search. */
-const MINOR = ["routine", "rollout"];
-const MEMBER_CHANGES = { joined: "joined", failed: "went offline", left: "left the cluster" };
 /** The marks of severities; "info" has none. */
 const SEVERITIES = { error: "unhealthy", warning: "suspect" };
 
 function events({ events: all }) {
     const wanted = chosen.only.events ?? "news";
-    const isWanted = ({ severity, kind }) => wanted === "all" || severity !== "info"
-        || (wanted === "news" && (Boolean(chosen.find.events) || !MINOR.includes(kind)));
+    const isWanted = ({ severity, news }) => wanted === "all"
+        || (wanted === "news" ? Boolean(news || chosen.find.events) : severity !== "info");
     const found = onceEach(all.filter((event) => isWanted(event)
-        && isFound("events", event.text, event.severity, event.at, clockTime(event.at))));
+        && isFound("events", event.text, event.news ?? "", event.severity, event.at, clockTime(event.at))));
     const [first, more] = firstOf("events", found, EVENTS_SHOWN);
     return [
         h("header",
             h("h2", { id: "events-title" }, "Events"),
             chooser("events", "Which events", [["news", "News"], ["warnings", "Warnings"], ["all", "All"]]),
             finder("events", "Find a word or a time, 03:12")),
-        strip(all),
+        strip(all.filter(isWanted)),
         all.length > 0 && found.length === 0 && empty("No stored event matches."),
         h("div.scroll", { tabindex: "0", role: "region", "aria-label": "Events, the latest first" },
             byDay(first).map(([date, ofDay]) => [
@@ -58,12 +55,11 @@ function eventItem(event) {
             times > 1 && h("small", `${times} times`)));
 }
 
-/** Of a rollout the reason first, which is what one looks for, and the figures small behind it. */
-function eventText({ text, kind, outcome, member, role, figures, why }) {
-    const change = kind === "member" && MEMBER_CHANGES[outcome];
-    if (change) return [`${capital(ROLES[role] ?? "machine")} `, h("b", member), ` ${change}`];
-    if (!why) return withGenerations(withoutReasonCodes(text));
-    return [h("b", `rollout ${outcome}`), ": ", withoutReasonCodes(why), h("small", withGenerations(figures))];
+/** A change of the proxy's configuration shows its reason, and then the generation that it made. */
+function eventText({ text, news, kind, outcome, figures, why }) {
+    if (news || kind !== "rollout") return withGenerations(news ?? text);
+    return [h("b", `Proxy configuration ${outcome}`), why && `: ${why}`,
+        h("small", withGenerations(figures.replace(/^revision \d+(, )?/, "")))];
 }
 
 /** The text; names of generations that are kept lead to what they changed. */

@@ -78,7 +78,7 @@ function balancerFacts(status) {
     return [
         fact("Upstreams", `${served} of ${upstreams}`, "in service"),
         memberFact(status),
-        fact("Last rollout", last ? ago(last.at) : "none", rollout.phase === "idle" ? last && "ago" : rollout.phase),
+        fact("Last change", last ? ago(last.at) : "none", rollout.phase === "idle" ? last && "ago" : rollout.phase),
         fact("Reloads", rollout.reloads.toLocaleString("en"), `in ${duration(secondsSince(status.started))}`),
         fact("Old workers", rollout.old_workers, rollout.old_workers > 0 ? "finish requests" : "all are done"),
         first && certificateFact(first),

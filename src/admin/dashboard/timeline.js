@@ -33,7 +33,7 @@ function column(x, events, most) {
     const height = Math.max(BAR.least, BAR.most * Math.sqrt(events.length / most));
     const severity = Object.keys(SEVERITIES).find((each) => events.some((event) => event.severity === each));
     const rollouts = events.filter((event) => event.kind === "rollout").length;
-    const told = [counted(events.length, "event"), rollouts > 0 && counted(rollouts, "rollout")].filter(isThere);
+    const told = [counted(events.length, "event"), rollouts > 0 && counted(rollouts, "configuration change")].filter(isThere);
     const width = COLUMN - 1.5;
     return h(`g.${severity ?? "info"}`, { key: x },
         h("title", `from ${clockTime(events.at(-1).at)}: ${told.join(", ")}`),

@@ -41,11 +41,6 @@ function counted(number, noun) {
     return `${number.toLocaleString("en")} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-/** The log adds a code such as Target.Timeout to the words that explain it. */
-function withoutReasonCodes(text) {
-    return text.replaceAll(/ \(Target\.\w+\)|Target\.\w+: /g, "");
-}
-
 function capital(words) {
     return words[0].toUpperCase() + words.slice(1);
 }

@@ -377,7 +377,7 @@ Diagnosis judge_proxy_port(const ProxyPortFacts& facts, std::string_view check,
     if (!facts.node_answers) return {check, Verdict::Ok, named + " is free for " + proxy};
     if (facts.proxy_runs) {
         return {check, Verdict::Problem, proxy + " runs and does not listen on " + named,
-                "check with scrimplb status whether the last rollout succeeded"};
+                "check with scrimplb status whether the proxy has loaded the last change"};
     }
     return {check, Verdict::Problem, "nobody listens on " + named + ": " + proxy + " does not run",
             "start " + proxy + ", and enable it to start at boot"};

@@ -152,6 +152,12 @@ bool HistoryRecorder::has_suspicion() const {
                                [](const auto& each) { return each.second.confirm_at != never; });
 }
 
+std::map<std::string, std::int64_t> HistoryRecorder::ongoing() const {
+    std::map<std::string, std::int64_t> began;
+    for (const auto& [place, outage] : outages_) began[place] = outage.at;
+    return began;
+}
+
 HourRecords HistoryRecorder::unsaved() const {
     HourRecords records = unsaved_;
     for (const auto& [place, outage] : outages_)

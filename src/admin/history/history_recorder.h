@@ -34,6 +34,9 @@ class HistoryRecorder {
     /// Returns true if a site is down, but not yet for long enough.
     [[nodiscard]] bool has_suspicion() const;
 
+    /// Returns when each outage that continues has begun, by place.
+    [[nodiscard]] std::map<std::string, std::int64_t> ongoing() const;
+
     /// Returns what has not been taken yet, including the outages that continue.
     [[nodiscard]] HourRecords unsaved() const;
     [[nodiscard]] HourRecords take();

@@ -92,13 +92,14 @@ void write_figures(JsonWriter& json, const SiteFigures& figures) {
     if (figures.estimated > 0) json.field("estimated", true);
 }
 
-void write_site_event(JsonWriter& json, const SiteEvent& event) {
+void write_site_event(JsonWriter& json, const SiteEvent& event, bool is_ongoing) {
     json.begin_object();
     json.field("kind", name_of(event.kind));
     json.field("at", rfc3339(event.at));
     if (event.until != 0) json.field("until", rfc3339(event.until));
     if (!event.code.empty()) json.field("code", event.code);
-    json.field("text", as_logged(event).text);
+    if (is_ongoing) json.field("ongoing", true);
+    json.field("text", as_logged(event, is_ongoing).text);
     json.list_field("places", event.places);
     json.end_object();
 }
@@ -170,6 +171,14 @@ void HistoryView::finish() {
     events_ = std::move(kept);
 }
 
+bool HistoryView::is_ongoing(const SiteEvent& event) const {
+    return event.kind == SiteEvent::Kind::Outage &&
+           std::ranges::any_of(event.places, [&](const std::string& place) {
+               const auto found = ongoing_.find(place);
+               return found != ongoing_.end() && found->second == event.at;
+           });
+}
+
 void HistoryView::add_fault(const std::string& fault) {
     if (unreadable_hours_++ == 0) first_fault_ = fault;
 }
@@ -224,7 +233,7 @@ std::string HistoryView::json(std::span<const Site> current) const {
     }
     json.end_list();
     json.begin_list("events");
-    for (const SiteEvent& each : events_) write_site_event(json, each);
+    for (const SiteEvent& each : events_) write_site_event(json, each, is_ongoing(each));
     json.end_list();
     json.field("omitted_events", omitted_events_);
     if (unreadable_hours_ > 0) json.field("fault", fault_text());
@@ -259,6 +268,10 @@ std::string HistoryView::site_text(const Site& site) const {
                    std::ranges::count(each.places, site.place) > 0;
         });
     if (last == events_.rend()) return text + status_line("last outage", "none recorded");
+    if (is_ongoing(*last)) {
+        return text + status_line("down since", fmt::format("{} ({} ago)", rfc3339(last->at),
+                                                            age_text(now_, last->at)));
+    }
     return text +
            status_line("last outage", fmt::format("{} ({} ago), for {}: {}", rfc3339(last->at),
                                                   age_text(now_, last->at),
@@ -271,7 +284,7 @@ std::string HistoryView::text(std::span<const Site> current) const {
     return unreadable_hours_ == 0 ? text : text + status_line("history", fault_text());
 }
 
-Event as_logged(const SiteEvent& event) {
+Event as_logged(const SiteEvent& event, bool is_ongoing) {
     std::vector<std::string> names;
     std::ranges::transform(event.places, std::back_inserter(names), place_name);
     std::string text = shortened_list(names, 3);
@@ -279,15 +292,17 @@ Event as_logged(const SiteEvent& event) {
     if (event.kind != SiteEvent::Kind::Outage) {
         text = fmt::format(
             "{} {}:", event.kind == SiteEvent::Kind::Access ? "Access to" : "Deployment of", text);
-    } else if (event.until == 0) {
+    } else if (event.until == 0 || is_ongoing) {
         text += is_one ? " is down." : " are down.";
     } else {
         text += fmt::format(" {} down for {}.", is_one ? "was" : "were",
                             age_text(event.until, event.at));
     }
+    text = join_sentences(text, event.text);
     return {.at = event.at,
-            .text = join_sentences(text, event.text),
-            .fields = {{"kind", std::string(name_of(event.kind))}}};
+            .text = text,
+            .fields = {{"kind", std::string(name_of(event.kind))}},
+            .news = text};
 }
 
 std::vector<Site> sites_named(std::string_view typed, std::span<const Site> sites) {

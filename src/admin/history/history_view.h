@@ -23,6 +23,9 @@ class HistoryView {
         return hour >= first_hour_ && hour - first_hour_ < std::ssize(hours_);
     }
     void add(std::int64_t hour, const HourRecord& record);
+    /// Takes HistoryRecorder::ongoing().
+    void set_ongoing(std::map<std::string, std::int64_t> ongoing) { ongoing_ = std::move(ongoing); }
+    [[nodiscard]] bool is_ongoing(const SiteEvent& event) const;
     /// Records why an hour is missing or incomplete.
     void add_fault(const std::string& fault);
     /// Call after the last add().
@@ -61,6 +64,7 @@ class HistoryView {
     std::vector<SiteFigures> hours_;
     std::map<std::string, SiteHistory> sites_;
     std::vector<SiteEvent> events_;
+    std::map<std::string, std::int64_t> ongoing_;
     std::uint64_t omitted_events_ = 0;
     std::size_t unmerged_places_ = 0;
     std::size_t unreadable_hours_ = 0;
@@ -68,7 +72,7 @@ class HistoryView {
 };
 
 /// Returns the event as a line of `scrimplb events`, with the number 0.
-[[nodiscard]] Event as_logged(const SiteEvent& event);
+[[nodiscard]] Event as_logged(const SiteEvent& event, bool is_ongoing = false);
 /// Returns the sites that a domain, a URL or the name of an application refers to.
 [[nodiscard]] std::vector<Site> sites_named(std::string_view typed, std::span<const Site> sites);
 

@@ -23,6 +23,19 @@ Alert site_down_alert(const Site& site, const Problem& root_cause) {
             .root_cause = root_cause.text()};
 }
 
+/// A site that is served in spite of a serious problem is reported, because that problem may affect
+/// other pages. Checks that time out during a rush are no such problem.
+Alert served_site_alert(const Site& site) {
+    const std::string key = "site " + site.place;
+    if (!site.is_served_anyway || site.problem.is(problems::app_timeout))
+        return {key, false, site.name + " is up again."};
+    return {.key = key,
+            .is_bad = true,
+            .text = fmt::format("{} is degraded. {}", site.name, site.reason_and_fix()),
+            .code = std::string(site.problem.code()),
+            .is_degraded = true};
+}
+
 /// Adds the alerts for a switch to the standby or back, and for a standby that fails or recovers.
 void add_standby_alerts(const Site& site, std::vector<Alert>& alerts) {
     const Problem& problem = site.standby.problem;
@@ -72,7 +85,7 @@ std::vector<Alert> alerts_of(std::int64_t now, const Judgement& judgement,
     }
     for (const Site& site : judgement.sites) {
         if (site.is_rival || site.state == SiteState::Down) continue;
-        alerts.push_back({"site " + site.place, false, site.name + " is up again."});
+        alerts.push_back(served_site_alert(site));
         if (site.standby.count > 0) add_standby_alerts(site, alerts);
     }
     for (const CertificateRow& each : certificates) alerts.push_back(certificate_alert(now, each));

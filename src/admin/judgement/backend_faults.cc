@@ -6,6 +6,7 @@
 
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
+#include "base/sorted.h"
 
 namespace scrimp::admin {
 
@@ -41,6 +42,20 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
         }
     }
     return {rows.begin(), rows.end()};
+}
+
+void add_evidence(const std::vector<service::UpstreamStatus>& statuses,
+                  const EvidenceSource& evidence, std::vector<FaultRow>& faults,
+                  StillServed& still_served) {
+    for (const service::UpstreamStatus& each : statuses) {
+        const VisitorEvidence seen = evidence(each);
+        const std::string& name = each.application->name.text();
+        if (seen.has_pages() && (is_failing_state(each.condition.state) || seen.visit_problem))
+            still_served.emplace(each.member_name, name);
+        if (seen.visit_problem && !each.is_outlier)
+            faults.push_back({each.member_name, name, each.endpoint.port, seen.visit_problem});
+    }
+    sort_and_deduplicate(faults);
 }
 
 }  // namespace scrimp::admin

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/judgement/facts.h"
+#include "admin/judgement/unready_containers.h"
 #include "service/routing/upstream_history.h"
 
 namespace scrimp::admin {
@@ -14,5 +15,11 @@ namespace scrimp::admin {
 [[nodiscard]] std::vector<FaultRow> backend_faults(
     const std::vector<proxy::LeftOut>& refused,
     const std::vector<service::UpstreamStatus>& statuses, const std::optional<Network>& tunnel);
+
+/// Adds the backends whose visits fail to `faults`, and those that serve pages to `still_served` if
+/// they fail their checks or their visits.
+void add_evidence(const std::vector<service::UpstreamStatus>& statuses,
+                  const EvidenceSource& evidence, std::vector<FaultRow>& faults,
+                  StillServed& still_served);
 
 }  // namespace scrimp::admin

@@ -30,7 +30,9 @@ void apply_barriers(std::span<const Barrier> barriers, std::vector<Site>& sites)
         }
         const SiteState state =
             closed == site.domains.size() ? SiteState::Down : SiteState::Degraded;
-        if (cause != nullptr && state > site.state) site.set(state, cause->problem);
+        if (cause == nullptr || state <= site.state) continue;
+        state == SiteState::Down&& site.has_visitors ? site.set_served_anyway(cause->problem)
+                                                     : site.set(state, cause->problem);
     }
 }
 

@@ -21,7 +21,8 @@ struct Barrier {
 };
 void visit_fields(StructFields& json, Barrier& barrier);
 
-/// Marks a site as down if barriers close all of its domains, and as degraded if they close some.
+/// Marks a site as down if barriers close all of its domains and it has no visitors. Otherwise, a
+/// barrier makes it degraded.
 void apply_barriers(std::span<const Barrier> barriers, std::vector<Site>& sites);
 
 }  // namespace scrimp::admin

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -18,6 +19,10 @@
 #include "service/application/metadata.h"
 #include "swim/types.h"
 
+namespace scrimp::service {
+struct UpstreamStatus;
+}
+
 namespace scrimp::admin {
 
 /// True if an operator has taken the application out of service.
@@ -28,6 +33,17 @@ namespace scrimp::admin {
 [[nodiscard]] inline bool is_failing_state(service::Availability state) {
     return state == service::Availability::Unhealthy || state == service::Availability::Unavailable;
 }
+
+/// What a balancer has recently seen of one backend's responses (admin/reach/visit_watch.h).
+struct VisitorEvidence {
+    bool visitors_get_pages = false;
+    bool visit_gets_page = false;  ///< The balancer's own visit.
+    Problem visit_problem{};
+    friend bool operator==(const VisitorEvidence&, const VisitorEvidence&) = default;
+
+    [[nodiscard]] bool has_pages() const { return visitors_get_pages || visit_gets_page; }
+};
+using EvidenceSource = std::function<VisitorEvidence(const service::UpstreamStatus&)>;
 
 /// One backend of an application.
 struct UpstreamRow {
@@ -47,6 +63,7 @@ struct UpstreamRow {
     bool is_machine_silent = false;  ///< Gossip suspects the machine, or has declared it dead.
     bool is_standby = false;
     bool is_reserve = false;  ///< See service::Fitness::is_reserve.
+    VisitorEvidence evidence{};
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
 };
 
@@ -77,7 +94,8 @@ struct RouteRow {
     bool has_open_part = false;         ///< Some requests need no login.
     /// The first name in the certificate that expires at `certified_until`.
     std::string certified_name{};
-    std::string missing_standby{};  ///< The machine that was its standby, and is gone.
+    std::string missing_standby{};        ///< The machine that was its standby, and is gone.
+    std::uint32_t concurrency_limit = 0;  ///< 0 if it has none.
 };
 
 /// A refused announcement, or a refused application of one.

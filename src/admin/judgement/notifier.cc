@@ -18,7 +18,14 @@ constexpr std::size_t notification_bytes_max = 1800;
 constexpr std::size_t ranks_max = 3;
 constexpr Duration notify_retry_min = std::chrono::seconds{10};
 /// A site that is missing for so long has been withdrawn or released.
+constexpr Duration removed_site_delay = std::chrono::minutes{5};
 constexpr Duration subject_keep = std::chrono::hours{72};
+/// After a start, a site seems to be up until the checks have found its problem again.
+constexpr Duration good_news_start_delay = std::chrono::seconds{20};
+/// Sites with a common cause fail one after the other. A change waits this long for the others, so
+/// that they do not use up the burst of messages.
+constexpr Duration gathering_time = std::chrono::seconds{10};
+constexpr std::string_view site_key_prefix = "site ";
 
 /// Slack would read "<!channel>" as a command.
 std::string escaped_for_slack(std::string_view text) {
@@ -31,11 +38,36 @@ std::string escaped_for_slack(std::string_view text) {
 
 }  // namespace
 
+Notifier::Level Notifier::level_of(const Alert& alert) {
+    if (!alert.is_bad) return Level::Good;
+    return alert.is_degraded ? Level::Degraded : Level::Bad;
+}
+
+void Notifier::restore(Instant now, const OpenAlerts& open) {
+    if (!open.empty()) good_news_at_ = now + good_news_start_delay;
+    for (const auto& [key, is_degraded] : open) {
+        const Level level = is_degraded ? Level::Degraded : Level::Bad;
+        subjects_[key] = {.level = level, .told = level, .seen_at = now - Duration{1}};
+    }
+}
+
+OpenAlerts Notifier::open_alerts() const {
+    OpenAlerts open;
+    for (const auto& [key, subject] : subjects_) {
+        if (subject.told != Level::Good && !subject.opened_at)
+            open.emplace(key, subject.told == Level::Degraded);
+    }
+    return open;
+}
+
 std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alerts,
                                     std::size_t rank) {
     const Duration hold =
         notify_hold + static_cast<int>(std::min(rank, ranks_max)) * notify_rank_delay;
     std::vector<Alert> due;
+    has_pending_ = false;
+    bool has_waiting = false;
+    bool is_overdue = false;
     for (const Alert& alert : alerts) {
         Subject& subject = subjects_[alert.key];
         if (std::exchange(subject.seen_at, now) == now) {
@@ -43,18 +75,37 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
         }
         if (subject.opened_at != alert.opened_at)
             subject = {.seen_at = now, .opened_at = alert.opened_at};
-        if (std::exchange(subject.is_bad, alert.is_bad) != alert.is_bad) subject.since = now;
-        if (subject.peer_told_bad == subject.is_bad) {
-            subject.told_bad = subject.is_bad;
+        const Level level = level_of(alert);
+        if (std::exchange(subject.level, level) != level) subject.since = now;
+        if (subject.peer_told_bad == alert.is_bad) {
+            subject.told = level;
             subject.peer_told_bad.reset();
         }
-        if (subject.told_bad != subject.is_bad && now - subject.since >= hold) due.push_back(alert);
+        // A site that alternates between degraded and down is reported only when it gets worse.
+        if (alert.is_bad ? level <= subject.told : subject.told == Level::Good) continue;
+        has_pending_ = true;
+        if (now - subject.since >= hold && (alert.is_bad || now >= good_news_at_)) {
+            due.push_back(alert);
+            is_overdue = is_overdue || now - subject.since >= hold + gathering_time;
+        } else {
+            has_waiting = true;
+        }
     }
+    if (has_waiting && !is_overdue) due.clear();
     std::erase_if(subjects_, [now](const auto& each) {
         const Subject& subject = each.second;
         return subject.seen_at != now &&
-               (!subject.told_bad || now - subject.seen_at > subject_keep);
+               (subject.told == Level::Good || now - subject.seen_at > subject_keep);
     });
+    for (auto& [key, subject] : subjects_) {
+        if (!key.starts_with(site_key_prefix) || now - subject.seen_at < removed_site_delay + hold)
+            continue;
+        if (subject.peer_told_bad == false) {
+            subject.told = Level::Good;
+        } else {
+            due.push_back({key, false, key.substr(site_key_prefix.size()) + " was removed."});
+        }
+    }
     const bool is_paid = paid_until_ <= now + (notify_burst - 1) * notify_interval;
     if (due.empty() || is_sending_ || now < retry_at_ || !is_paid) return {};
     is_sending_ = true;
@@ -74,7 +125,7 @@ void Notifier::handle_sent(Instant now, const std::vector<Alert>& alerts, bool i
         const auto subject = subjects_.find(alert.key);
         if (subject == subjects_.end()) continue;
         if (subject->second.opened_at != alert.opened_at) continue;  // It has opened again.
-        subject->second.told_bad = alert.is_bad;
+        subject->second.told = level_of(alert);
         subject->second.peer_told_bad.reset();
     }
 }
@@ -85,6 +136,7 @@ void Notifier::handle_sent_by_peer(const std::string& key, bool is_bad) {
 }
 
 std::string notification_text(const std::vector<Alert>& alerts) {
+    if (alerts.empty()) return "This is a test message from Scrimp LB. Alerts will arrive here.";
     std::vector<Alert> sorted = alerts;
     std::ranges::stable_partition(sorted, &Alert::is_bad);
     std::map<std::string_view, std::vector<std::string>> sites_by_cause;
@@ -126,12 +178,14 @@ NotificationRequest notification_request(const std::string& url, const std::stri
     Json body{{"text", escaped_for_slack(text)},
               {"content", text},
               {"allowed_mentions", {{"parse", Json::array()}}},
-              {"balancer", sender}};
+              {"balancer", sender},
+              {"alerts", Json::array()}};
     for (const Alert& alert : alerts) {
         body["alerts"].push_back({{"subject", alert.key},
-                                  {"state", alert.opened_at ? "opened"
-                                            : alert.is_bad  ? "down"
-                                                            : "up"},
+                                  {"state", alert.opened_at     ? "opened"
+                                            : alert.is_degraded ? "degraded"
+                                            : alert.is_bad      ? "down"
+                                                                : "up"},
                                   {"message", alert.text}});
         if (!alert.code.empty()) body["alerts"].back()["code"] = alert.code;
     }

@@ -33,10 +33,20 @@ struct Alert {
     /// For a site that is down: its name, and the cause and fix that it may share with other sites.
     std::string site{};
     std::string root_cause{};
+    bool is_degraded = false;  ///< With `is_bad`: visitors are still served.
 };
+
+/// The keys of the bad alerts that were delivered and have not ended, each with its `is_degraded`.
+using OpenAlerts = std::map<std::string, bool>;
 
 class Notifier {
   public:
+    /// Takes the open alerts of the previous run, so that their end is reported.
+    void restore(Instant now, const OpenAlerts& open);
+    [[nodiscard]] OpenAlerts open_alerts() const;
+    /// Returns true if a change is waiting to be sent.
+    [[nodiscard]] bool has_pending() const { return has_pending_; }
+
     /// `rank`: the number of living balancers before this one. Returns the alerts to send now; none
     /// while a message is under way. The caller then calls handle_sent().
     [[nodiscard]] std::vector<Alert> update(Instant now, const std::vector<Alert>& alerts,
@@ -47,16 +57,21 @@ class Notifier {
     void handle_sent_by_peer(const std::string& key, bool is_bad);
 
   private:
+    enum class Level : std::uint8_t { Good, Degraded, Bad };
     struct Subject {
-        bool is_bad = false;
+        Level level = Level::Good;
         Instant since{};
-        bool told_bad = false;
+        Level told = Level::Good;
         std::optional<bool> peer_told_bad{};
         Instant seen_at{};
         std::optional<Instant> opened_at{};
     };
 
+    [[nodiscard]] static Level level_of(const Alert& alert);
+
     std::map<std::string, Subject> subjects_;
+    Instant good_news_at_ = Instant::min();
+    bool has_pending_ = false;
     Instant paid_until_ = Instant::min();
     Instant retry_at_ = Instant::min();
     Duration retry_pause_{};
@@ -64,7 +79,7 @@ class Notifier {
 };
 
 /// Returns one line for each alert, the bad ones first. Sites with the same root cause share a
-/// line. A long list is cut.
+/// line. A long list is cut. Without alerts, it returns a test message.
 [[nodiscard]] std::string notification_text(const std::vector<Alert>& alerts);
 
 struct NotificationRequest {

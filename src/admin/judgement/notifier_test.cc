@@ -43,6 +43,35 @@ TEST_F(Notifying, one_message_for_each_change_that_lasts) {
     EXPECT_EQ(pass(1h, false), std::vector<std::string>{"up"});
 }
 
+TEST_F(Notifying, an_alert_of_the_previous_run_is_ended_but_not_repeated) {
+    notifier.restore(Instant{} + 1h, {{"shop", false}});
+    EXPECT_TRUE(pass(10s, false).empty());
+    EXPECT_TRUE(pass(1min, true).empty());
+    EXPECT_EQ(notifier.open_alerts().size(), 1U);
+    EXPECT_EQ(pass(1min, false), std::vector<std::string>{"up"});
+    EXPECT_TRUE(notifier.open_alerts().empty());
+}
+
+TEST_F(Notifying, a_site_is_reported_again_only_if_it_gets_worse_or_is_removed) {
+    std::vector<std::string> sent;
+    for (int second = 0; second < 900; ++second) {
+        const Instant now{1h + std::chrono::seconds{second}};
+        const bool is_degraded = second / 30 % 2 == 0;
+        std::vector<Alert> alerts;
+        if (second < 300) {
+            alerts.push_back({.key = "site a.example:443",
+                              .is_bad = true,
+                              .text = is_degraded ? "degraded" : "down",
+                              .is_degraded = is_degraded});
+        }
+        const std::vector<Alert> due = notifier.update(now, alerts, 0);
+        if (due.empty()) continue;
+        notifier.handle_sent(now, due, true);
+        sent.push_back(notification_text(due));
+    }
+    EXPECT_EQ(sent, (std::vector<std::string>{"degraded", "down", "a.example:443 was removed."}));
+}
+
 TEST_F(Notifying, a_site_that_flaps_causes_no_flood_and_its_last_state_is_sent) {
     std::vector<std::string> sent;
     for (int change = 0; change < 180; ++change) {

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "admin/judgement/unready_containers.h"
 #include "problems/cluster_kinds.h"
 
 namespace scrimp::admin {
@@ -47,7 +46,10 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
         return each.application.empty() || each.application == own.name;
     });
     const Problem* const obstacle = tunnel_obstacle(situation.tunnel, target);
-    const bool is_still_served = !is_planned_state(own.state) && is_container_reason(own.reason) &&
+    // A crash is known here before a balancer corrects its report.
+    const bool is_still_served = own.state != service::Availability::Healthy &&
+                                 !is_planned_state(own.state) &&
+                                 !own.reason.starts_with(service::reason::refused) &&
                                  situation.still_served.contains(own.name);
     // Health checks start only when the node knows its address.
     if (own.state != service::Availability::Healthy && !is_still_served &&
@@ -60,11 +62,12 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
                obstacle->subject == fmt::format("{}:{}", target.device, target.port)) {
         site.set(Down, *obstacle);
     } else if (!faults.empty()) {
-        site.set(faults.size() < situation.balancers ? Degraded : Down,
+        const bool is_served =
+            faults.size() < situation.balancers || situation.still_served.contains(own.name);
+        site.set(is_served ? Degraded : Down,
                  reported_problem(*faults.begin()->second, target, situation.tunnel));
     } else if (is_still_served) {
-        site.set(Degraded, health_problem(target, own.state, own.reason), own.since);
-        site.context = "Visitors are still served.";
+        site.set_served_anyway(health_problem(target, own.state, own.reason), own.since);
     } else if (refusal != refusals.end()) {
         site.set(Degraded, own_refusal_problem(*refusal));
     } else if (!own.hindrance.empty()) {

@@ -98,6 +98,15 @@ Problem silent_proxy_problem(const std::string& proxy, const std::string& balanc
                                                                problems::remote_container_fix)};
 }
 
+Problem unstartable_proxy_problem(const std::string& proxy, const std::string& check_output) {
+    return {&problems::proxy_not_running, "",
+            proxy_on(proxy, "") +
+                " is not running, and its configuration check fails: " + as_sentence(check_output),
+            proxy.empty()
+                ? "Correct that error, then start the proxy."
+                : fmt::format("Correct that error, then run `systemctl restart {}`.", proxy)};
+}
+
 Problem failed_rollout_problem(const std::string& proxy, const std::string& balancer,
                                const proxy::FailureCause& cause, const std::string& output) {
     if (cause.kind == FailureKind::Write || reports_full_disk(output)) {

@@ -40,4 +40,8 @@ namespace scrimp::admin {
 /// keeps its whole configuration instead.
 [[nodiscard]] Problem lost_guards_problem(const std::vector<std::string>& closed, bool is_holding);
 
+/// Describes a stopped proxy on this machine whose configuration check has failed.
+[[nodiscard]] Problem unstartable_proxy_problem(const std::string& proxy,
+                                                const std::string& check_output);
+
 }  // namespace scrimp::admin

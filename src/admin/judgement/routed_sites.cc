@@ -18,6 +18,7 @@
 #include "admin/judgement/standby.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/unready_containers.h"
+#include "admin/judgement/visitors.h"
 #include "problems/certificate_kinds.h"
 #include "problems/cluster_kinds.h"
 #include "problems/site_kinds.h"
@@ -26,41 +27,6 @@ namespace scrimp::admin {
 namespace {
 
 using service::Availability;
-
-/// Fewer errors in a minute may be those of a single page.
-constexpr std::uint32_t errors_min = 5;
-/// A sample may have none of the successes among so many requests in a minute. It has all errors.
-constexpr double requests_min_of_sample = 300;
-constexpr double all_share = 0.9;
-constexpr double many_share = 0.2;
-
-/// The share of requests that failed in the last minute; 0 with few errors or without figures.
-double failing_share(const std::optional<proxy::TrafficFigures>& traffic) {
-    if (!traffic) return 0;
-    const double requests = traffic->per_second * 60;
-    const double errors = requests * traffic->error_share;
-    if (traffic->errors < errors_min || errors < errors_min) return 0;
-    return traffic->is_sample ? errors / std::max(requests, requests_min_of_sample)
-                              : traffic->error_share;
-}
-
-/// Whether nearly all requests of the last minute failed, and still do.
-bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
-    return failing_share(traffic) >= all_share && !traffic->ended_well;
-}
-
-/// Explains why all or many requests of a site fail. It names the upstream with the most errors.
-Problem requests_problem(const Situation& situation, const RouteRow& route, bool do_all_fail) {
-    if (situation.proxy_failure) return *situation.proxy_failure;
-    const auto errors_of = [](const UpstreamRow& upstream) {
-        return upstream.traffic ? upstream.traffic->per_second * upstream.traffic->error_share : 0;
-    };
-    const auto worst = std::ranges::max_element(route.upstreams, {}, errors_of);
-    const bool is_known = worst != route.upstreams.end() && errors_of(*worst) > 0;
-    if (is_known && worst->is_machine_silent) return machine_offline_problem(worst->member_name);
-    return failing_requests_problem(route.application, is_known ? worst->member_name : "",
-                                    do_all_fail);
-}
 
 /// The upstreams of a route by what they mean for it; each refers to the first of its kind.
 /// Those in reserve are left to judge_standby().
@@ -96,9 +62,9 @@ struct Pool {
         const bool responds_anyway =
             upstream.in_rotation && fails_only_container_check(upstream.state, upstream.reason);
         is_served_anyway = is_served_anyway || responds_anyway;
-        answering += responds_anyway || (upstream.in_rotation && !is_failing_state(upstream.state))
-                         ? 1U
-                         : 0U;
+        const bool responds = responds_anyway || upstream.evidence.has_pages() ||
+                              (upstream.in_rotation && !is_failing_state(upstream.state));
+        answering += responds ? 1U : 0U;
         if (is_planned_state(upstream.state)) {
             ++planned;
             keep(out_as_planned);
@@ -224,27 +190,39 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     const auto fails_alone = [](const UpstreamRow& upstream) {
         return upstream.in_rotation && word_of(upstream) == upstream_fails;
     };
-    const bool has_failures = failing_share(route.traffic) >= many_share ||
-                              std::ranges::any_of(route.upstreams, fails_alone);
+    const VisitorVerdict verdict = judge_visitors(route);
+    site.has_visitors = verdict == VisitorVerdict::Pages;
+    const bool has_pages = site.has_visitors || verdict == VisitorVerdict::VisitPage;
+    const Problem visit = visit_problem(route);
+    const bool has_failures =
+        fails_often(route.traffic) || std::ranges::any_of(route.upstreams, fails_alone);
     const bool is_starting = !pool.is_served_well && pool.initial != nullptr;
     // A failover explains the faults of the primary. A standby that is down is less urgent.
     const bool reports_standby =
         site.standby.problem.is(problems::standby_active) ||
-        (site.standby.problem && pool.fault == nullptr && !has_failures && !is_starting);
+        (site.standby.problem && pool.fault == nullptr && !has_failures && !is_starting && !visit);
     const bool is_answered =
         pool.is_served_well || (pool.is_served_anyway && !fails_now(route.traffic));
-    if (!is_answered && pool.fault != nullptr) {
+    if (!is_answered && pool.fault != nullptr && !has_pages) {
         set_upstream_fault(site, Down, situation, pool);
     } else if (route.certified_until && *route.certified_until <= situation.now) {
         site.set(Down, expired_certificate_problem(situation, route), route.certified_until);
-    } else if (fails_now(route.traffic)) {
+    } else if (verdict == VisitorVerdict::Errors) {
         site.set(Down, requests_problem(situation, route, true));
+    } else if (verdict == VisitorVerdict::VisitFails) {
+        site.set(Down, visit);
+    } else if (!is_answered && pool.fault != nullptr) {
+        site.set_served_anyway(upstream_problem(name, *pool.fault), pool.fault->since);
+    } else if (visit && pool.in_rotation == 1 && !reports_standby) {
+        site.set_served_anyway(visit);
     } else if (reports_standby) {
         site.set(Degraded, site.standby.problem);
     } else if (pool.fault != nullptr) {
         set_upstream_fault(site, Degraded, situation, pool);
     } else if (has_failures) {
         site.set(Degraded, requests_problem(situation, route, false));
+    } else if (visit) {
+        site.set(Degraded, visit);
     } else if (is_starting) {
         site.set(Degraded, upstream_problem(name, *pool.initial), pool.initial->since);
     } else if (const RefusalRow* const refusal = index.refusal(route)) {

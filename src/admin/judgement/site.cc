@@ -29,11 +29,17 @@ std::string name_of_site(const RouteRow& route) {
 
 void Site::set(SiteState new_state, Problem cause, std::optional<std::int64_t> began) {
     state = new_state;
-    is_planned = false;
+    is_planned = is_served_anyway = false;
     problem = std::move(cause);
     context.clear();
     since = began;
     if (state == SiteState::Down) serving = 0;
+}
+
+void Site::set_served_anyway(Problem cause, std::optional<std::int64_t> began) {
+    set(SiteState::Degraded, std::move(cause), began);
+    is_served_anyway = true;
+    context = "Visitors are still served.";
 }
 
 std::vector<std::string> places_of(const RouteRow& route) {

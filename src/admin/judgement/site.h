@@ -50,9 +50,14 @@ struct Site {
     std::vector<std::string> guards{};               ///< Keys of options: "allow".
     bool has_certificate_gap = false;                ///< Whatever the problem is; see RouteRow.
     StandbyState standby{};
+    bool has_visitors = false;  ///< Real visitors have just received its pages.
+    /// The problem would make the site down, but it is degraded because its pages are served.
+    bool is_served_anyway = false;
 
     /// Replaces the state and its cause. The new state is not planned.
     void set(SiteState new_state, Problem cause, std::optional<std::int64_t> began = std::nullopt);
+    /// Marks the site as degraded by a problem that would otherwise make it down.
+    void set_served_anyway(Problem cause, std::optional<std::int64_t> began = std::nullopt);
     /// Returns the context and the cause; empty if there is no problem.
     [[nodiscard]] std::string reason() const { return join_sentences(context, problem.cause); }
     [[nodiscard]] std::string reason_and_fix() const {

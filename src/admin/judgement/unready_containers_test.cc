@@ -39,7 +39,7 @@ TEST(UnreadyContainer, degrades_the_site_on_a_backend_only_if_a_balancer_still_s
     EXPECT_EQ(word_of(judge(situation).sites.at(0)), "down");
     situation.still_served = {"shop"};
     EXPECT_EQ(headline_of(judge(situation)), "1 of 1 site up, 1 of them degraded");
-    situation.own[0].reason = fails_both_checks;
+    situation.own[0].reason = service::reason::refused;
     EXPECT_EQ(word_of(judge(situation).sites.at(0)), "down");
 }
 

@@ -76,8 +76,10 @@ std::string reason_words(std::string_view reason) {
     if (code == service::reason::container)
         return "the container " + std::string(service::words_of_reason(reason));
     const std::string_view words = words_for(reason_table, code);
-    if (words == code) return std::string(reason);
-    return std::string(words) + " (" + std::string(reason) + ")";
+    const std::string details(service::words_of_reason(reason));
+    if (words == code)
+        return code.starts_with("Target.") && !details.empty() ? details : std::string(reason);
+    return std::string(words) + (details.empty() ? "" : " (" + details + ")");
 }
 
 std::string state_words(service::Availability state, std::string_view reason) {

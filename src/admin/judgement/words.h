@@ -17,10 +17,10 @@ namespace scrimp::admin {
 [[nodiscard]] std::string with_age(std::string text, std::int64_t now,
                                    std::optional<std::int64_t> since);
 
-/// The meaning of a code, with the code itself for reference: "no answer in time (Target.Timeout)".
+/// The meaning of a code, with its details: "it answers with an unexpected status (503)".
 /// An operator's text stays unchanged.
 [[nodiscard]] std::string reason_words(std::string_view reason);
-/// An upstream that is not healthy: "its health check fails: no answer in time (Target.Timeout)".
+/// An upstream that is not healthy: "its health check fails: no answer in time".
 [[nodiscard]] std::string state_words(service::Availability state, std::string_view reason);
 /// A member: "alive", "suspected: other machines get no answer from it" …
 [[nodiscard]] std::string member_words(swim::State state);

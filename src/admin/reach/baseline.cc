@@ -48,7 +48,10 @@ void Baseline::expire(Instant now) {
 }
 
 bool Baseline::take_change(Instant now) {
-    if (!has_changed_ && !(has_new_detail_ && now >= details_due_)) return false;
+    if (now < store_due_ || (!has_changed_ && !(has_new_detail_ && now >= details_due_)))
+        return false;
+    // A large file is written less often, to limit the CPU time while its entries are collected.
+    store_due_ = now + (std::ssize(entries_) / 100 * std::chrono::seconds{20});
     if (!has_changed_) details_due_ = now + std::chrono::hours{1};
     has_changed_ = has_new_detail_ = false;
     return true;

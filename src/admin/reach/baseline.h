@@ -37,6 +37,7 @@ class Baseline {
     bool has_changed_ = false;
     bool has_new_detail_ = false;
     Instant details_due_ = Instant::min();
+    Instant store_due_ = Instant::min();
 };
 
 }  // namespace scrimp::admin

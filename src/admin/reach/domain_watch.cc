@@ -1,6 +1,7 @@
 #include "admin/reach/domain_watch.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -56,14 +57,27 @@ void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
     const auto found = domains_.find(lookup.name);
     if (found == domains_.end()) return;
     State& state = found->second;
-    const bool exists = !lookup.addresses.empty();
-    const bool is_own = exists && std::ranges::includes(own, lookup.addresses);
-    const std::string addresses = stored_addresses(lookup.addresses);
+    // This machine's own settings must not confirm a record that was deleted.
+    const std::string published_key = "published " + lookup.name;
+    baseline_.record(now, published_key, lookup.is_published == true);
+    const bool is_deleted =
+        lookup.is_published == false && baseline_.find(published_key) != nullptr;
+    const std::set<std::string> found_addresses =
+        is_deleted ? std::set<std::string>() : lookup.addresses;
+    std::set<std::string> not_own;
+    std::ranges::set_difference(found_addresses, own, std::inserter(not_own, not_own.end()));
+    const bool exists = !found_addresses.empty();
+    const bool is_own = exists && not_own.empty();
+    const std::string addresses = stored_addresses(found_addresses);
     baseline_.record(now, "resolves " + lookup.name, exists, addresses);
     baseline_.record(now, "leads " + lookup.name, is_own, addresses);
     state.error = lookup.error;
     if (!state.error.empty()) return;
-    const bool has_changed = std::exchange(state.addresses, lookup.addresses) != lookup.addresses;
+    const bool has_changed = state.addresses != found_addresses || state.not_own != not_own;
+    state.addresses = found_addresses;
+    state.not_own = std::move(not_own);
+    if (has_changed && !state.stray.empty()) state.failures = 0;
+    if (has_changed) state.stray = state.unchecked = {};
     state.is_resolved = true;
     state.is_own = is_own;
     if (is_own || !exists) {
@@ -86,17 +100,45 @@ std::optional<std::string> DomainWatch::next_visit() const {
 }
 
 void DomainWatch::handle_visit(Instant now, const std::string& domain,
-                               std::optional<bool> leads_here) {
+                               std::optional<bool> leads_here, const VisitedAddresses& facts) {
     const auto visited = domains_.find(domain);
     if (visited == domains_.end()) return;
     for (auto& [name, state] : domains_) {
         if (!state.needs_visit || state.addresses != visited->second.addresses) continue;
         state.needs_visit = false;
         state.leads_here = leads_here == true;
-        state.failures = leads_here == false && has_moved(name, state)
+        judge_addresses(now, state, facts);
+        state.failures = !state.stray.empty() || (leads_here == false && has_moved(name, state))
                              ? std::min(state.failures + 1, reach_failures_min)
                              : 0;
         baseline_.record(now, "leads " + name, state.leads_here, stored_addresses(state.addresses));
+    }
+}
+
+/// Silence proves nothing if this machine may lack a route: it may have no IPv6, or be behind a
+/// router without hairpin NAT. Another balancer that has stopped has its own problem.
+void DomainWatch::judge_addresses(Instant now, State& state, const VisitedAddresses& facts) {
+    state.stray = state.unchecked = {};
+    if (!state.leads_here) return;
+    const auto is_ipv6 = [](const std::string& each) { return each.find(':') != each.npos; };
+    for (const std::string& address : state.not_own) {
+        const bool is_silent = facts.silent.contains(address);
+        const bool is_foreign = facts.foreign.contains(address);
+        const std::string key = "serves " + address;
+        baseline_.record(now, key, facts.has_other_balancers && !is_silent && !is_foreign);
+        const bool has_route = std::ranges::any_of(facts.own, [&](const std::string& each) {
+            return is_ipv6(each) == is_ipv6(address) &&
+                   (!is_private_address(each) || state.addresses.contains(each));
+        });
+        // Without a CDN or another balancer, an IPv6 address can only be one of this machine's.
+        const bool must_be_own = is_ipv6(address) && !facts.has_other_balancers &&
+                                 state.not_own.size() < state.addresses.size();
+        const bool is_balancer = facts.has_other_balancers && baseline_.find(key) != nullptr;
+        if (is_foreign || (is_silent && (has_route || must_be_own) && !is_balancer)) {
+            state.stray.insert(address);
+        } else if (is_silent) {
+            state.unchecked.insert(address);
+        }
     }
 }
 
@@ -116,6 +158,16 @@ Problem DomainWatch::problem(const std::string& domain) const {
     const State& state = domains_.at(domain);
     const bool is_deleted = state.is_resolved && state.addresses.empty();
     if (!is_deleted && state.failures < reach_failures_min) return {};
+    if (!state.stray.empty()) {
+        const std::string& address = *state.stray.begin();
+        const bool is_ipv6 = address.find(':') != std::string::npos;
+        return {
+            &problems::dns_record_lost, domain,
+            fmt::format("An {} record of {} points to {}, which does not lead to a balancer, so "
+                        "some visitors do not get the site.",
+                        is_ipv6 ? "AAAA" : "A", typed_domain(domain), address),
+            "Delete that record, or point it to a balancer."};
+    }
     const std::string* before = baseline_.find("leads " + domain);
     if (before == nullptr) before = baseline_.find("resolves " + domain);
     if (before == nullptr) return {};
@@ -144,6 +196,8 @@ CheckResult DomainWatch::result() const {
         if (const Problem found = problem(domain)) return {"dns", Verdict::Problem, found.cause};
         if (error.empty()) error = state.error;
         if (!state.leads_here) unchecked.push_back(typed_domain(domain));
+        for (const std::string& each : state.unchecked)
+            unchecked.push_back(fmt::format("{} at {}", typed_domain(domain), each));
     }
     if (!error.empty()) return {"dns", Verdict::Unknown, "not checked: " + error};
     if (unchecked.empty()) return {"dns", Verdict::Ok, "every domain leads to a balancer"};

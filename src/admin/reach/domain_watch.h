@@ -21,6 +21,14 @@ inline constexpr std::size_t lookups_per_round = 100;
 /// A single failed connection may be a lost packet.
 inline constexpr int reach_failures_min = 2;
 
+/// What a visit has found at the addresses of one domain, and what is needed to judge that.
+struct VisitedAddresses {
+    std::set<std::string> own{};  ///< The addresses of this machine.
+    bool has_other_balancers = false;
+    std::set<std::string> foreign{};  ///< Another server responds there.
+    std::set<std::string> silent{};   ///< These accept no connection from this machine.
+};
+
 class DomainWatch {
   public:
     struct State {
@@ -32,6 +40,10 @@ class DomainWatch {
         bool needs_visit = false;
         int failures = 0;
         std::string error{};  ///< Why the latest lookup has failed.
+        std::set<std::string> not_own{};
+        /// The domain leads here, but these of its addresses do not.
+        std::set<std::string> stray{};
+        std::set<std::string> unchecked{};  ///< This machine may be unable to reach them.
     };
 
     /// `baseline` must outlive this object.
@@ -48,7 +60,8 @@ class DomainWatch {
     [[nodiscard]] std::optional<std::string> next_visit() const;
     /// The result applies to all waiting domains with the same addresses. It is nothing if the
     /// visit proves nothing.
-    void handle_visit(Instant now, const std::string& domain, std::optional<bool> leads_here);
+    void handle_visit(Instant now, const std::string& domain, std::optional<bool> leads_here,
+                      const VisitedAddresses& facts = {});
 
     [[nodiscard]] const State& state(const std::string& domain) const {
         return domains_.at(domain);
@@ -60,6 +73,7 @@ class DomainWatch {
 
   private:
     [[nodiscard]] bool has_moved(const std::string& domain, const State& state) const;
+    void judge_addresses(Instant now, State& state, const VisitedAddresses& facts);
 
     Baseline& baseline_;
     std::map<std::string, State> domains_;

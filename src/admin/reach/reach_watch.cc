@@ -170,7 +170,7 @@ Barrier ReachWatch::barrier_of(const std::string& domain, const Port& port, cons
         return {domain, port.first, port.second, std::move(closed)};
     if (unreachable) return {domain, port.first, port.second, std::move(unreachable), is_reached};
     return {domain, port.first, port.second, domains_.problem(name),
-            has_own_address || name != domain};
+            has_own_address || state.leads_here || name != domain};
 }
 
 std::vector<Barrier> ReachWatch::barriers(const std::set<std::string>& own,

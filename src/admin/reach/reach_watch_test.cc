@@ -37,6 +37,33 @@ class WatchedReach : public testing::Test {
     ReachWatch watch{"lb1", {}, baseline};
 };
 
+TEST_F(WatchedReach, reports_a_silent_address_only_if_this_machine_could_reach_it) {
+    const auto code_with = [this](const std::string& good, const std::string& silent,
+                                  const VisitedAddresses& machine) {
+        for (int round = 0; round < 2; ++round) {
+            watch.domains().handle_lookup({}, {"shop.example", {good, silent}}, machine.own);
+            watch.domains().revisit();
+            watch.domains().handle_visit({}, "shop.example", true,
+                                         {machine.own, machine.has_other_balancers, {}, {silent}});
+        }
+        return code();
+    };
+    EXPECT_EQ(code_with(own, "2001:db8::99", {{own}}), "dns-record-lost");
+    EXPECT_EQ(code_with(own, "198.51.100.9", {{own}}), "dns-record-lost");
+    // These are a CDN, another balancer with IPv6, and a router without hairpin NAT.
+    EXPECT_EQ(code_with("198.51.100.1", "2001:db8::99", {{own}}), "");
+    EXPECT_EQ(code_with(own, "2001:db8::99", {{own}, true}), "");
+    EXPECT_EQ(code_with("2001:db8::1", "198.51.100.9", {{"192.168.1.2", "2001:db8::1"}}), "");
+}
+
+TEST_F(WatchedReach, a_hosts_file_does_not_confirm_a_deleted_record) {
+    watch.domains().handle_lookup({}, {"shop.example", {own}, "", false}, {own});
+    EXPECT_EQ(code(), "");
+    watch.domains().handle_lookup({}, {"shop.example", {own}, "", true}, {own});
+    watch.domains().handle_lookup({}, {"shop.example", {own}, "", false}, {own});
+    EXPECT_EQ(code(), "dns-record-lost");
+}
+
 TEST_F(WatchedReach, reports_nothing_that_has_never_worked) {
     firewall("closed", "closed");
     resolve({});

@@ -136,37 +136,37 @@ std::string backends_cell(const RoutedApplication& row) {
 }
 
 std::string routed_text(const std::vector<RoutedApplication>& rows) {
-    TextTable table(
-        {"APPLICATION", "PORT", "STATE", "BACKENDS", "CERTIFICATE", "DOMAINS", "GUARDS", "WHY"});
+    TextTable table({"APPLICATION", "PORT", "STATE", "BACKENDS", "CERTIFICATE", "GUARDS"});
     for (const RoutedApplication& row : most_urgent_first(rows)) {
         table.add({row.name, std::to_string(row.listen_port), std::string(word_of(row.site)),
-                   backends_cell(row), certificate_cell(row), domains_cell(row),
-                   guards_cell(row.site), row.site.reason_and_fix()});
+                   backends_cell(row), certificate_cell(row), guards_cell(row.site)});
+        if (const std::string domains = domains_cell(row); domains != row.name && !domains.empty())
+            table.add_note("at " + domains);
+        table.add_note(row.site.reason_and_fix());
     }
     return table.text();
 }
 
 std::string check_cell(const OwnApplication& row) {
     if (row.check.empty()) return "none";
-    if (row.found.empty()) return row.check + ": no answer yet";
-    return row.check + (row.found == "well" ? ": succeeded in " : ": failed after ") +
-           rough_text(row.took);
+    if (row.found.empty()) return row.check + ": waiting";
+    return row.check + ": " + (row.found == "well" ? rough_text(row.took) : "failed");
 }
 
 std::string weight_cell(const OwnApplication& row) {
     std::string weight = std::to_string(row.weight) + (row.is_standby ? ", standby" : "");
     if (row.weight == row.configured_weight) return weight;
-    return weight + " (by hand, not " + std::to_string(row.configured_weight) + ")";
+    return weight + " (by hand)";
 }
 
 std::string own_text(const ApplicationsView& view) {
-    TextTable table({"APPLICATION", "PORT", "STATE", "SINCE", "WEIGHT", "CHECK", "GUARDS", "WHY"});
+    TextTable table({"APPLICATION", "PORT", "STATE", "SINCE", "WEIGHT", "CHECK", "GUARDS"});
     for (std::size_t i = 0; i < view.own.size(); ++i) {
         const OwnApplication& row = view.own[i];
         table.add({row.name, std::to_string(row.application_port),
                    std::string(word_of(view.own_sites[i])), age_text(view.now, row.since),
-                   weight_cell(row), check_cell(row), guards_cell(view.own_sites[i]),
-                   view.own_sites[i].reason_and_fix()});
+                   weight_cell(row), check_cell(row), guards_cell(view.own_sites[i])});
+        table.add_note(view.own_sites[i].reason_and_fix());
     }
     return table.text();
 }
@@ -202,12 +202,12 @@ std::string served_cell(const ContainerRow& row, const ApplicationsView& view) {
 
 std::string containers_text(const ApplicationsView& view) {
     if (view.containers.empty()) return "";
-    TextTable table({"CONTAINER", "SERVED", "APPLICATIONS", "WHY"});
+    TextTable table({"CONTAINER", "SERVED", "APPLICATIONS"});
     for (const ContainerRow& row : view.containers) {
-        const std::string why = why_unserved(row, view);
-        table.add({row.name, served_cell(row, view),
-                   row.applications.empty() ? "-" : shortened_list(row.applications, domains_shown),
-                   why});
+        table.add(
+            {row.name, served_cell(row, view),
+             row.applications.empty() ? "-" : shortened_list(row.applications, domains_shown)});
+        table.add_note(why_unserved(row, view));
     }
     return "\n" + table.text();
 }

@@ -49,20 +49,24 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
         judge({.now = now, .routes = &routes, .rollout = &rollout, .proxy = "nginx"});
     const ApplicationsView view = routed_applications(routes, rollout.left_out, judgement);
     EXPECT_EQ(applications_text(view),
-              "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  DOMAINS                    "
-              "GUARDS  WHY\n"
-              "deaf         443   down         0 of 1    expired      a.test, b.test and 1 more  "
-              "none    deaf on b fails its health check. Check the application's log.\n"
-              "odd          443   down         0 of 1    -            a.test, b.test and 1 more  "
-              "none    nginx on this machine rejects the configuration for odd: taken. Correct "
-              "that error, or change the options of odd on b.\n"
-              "twin         443   down         0 of 1    -            a.test, b.test and 1 more  "
-              "none    twin on b is healthy but receives no requests. Run `scrimplb explain b` for "
-              "details.\n"
-              "gone         443   maintenance  0 of 1    1 day        a.test, b.test and 1 more  "
-              "none    gone on b is draining and receives no new requests.\n"
-              "blog         443   up           1 of 2    41 days      a.test, b.test and 1 more  "
-              "allow   blog on b is in maintenance.\n");
+              "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  GUARDS\n"
+              "deaf         443   down         0 of 1    expired      none\n"
+              "  at a.test, b.test and 1 more\n"
+              "  deaf on b fails its health check. Check the application's log.\n"
+              "odd          443   down         0 of 1    -            none\n"
+              "  at a.test, b.test and 1 more\n"
+              "  nginx on this machine rejects the configuration for odd: taken. Correct that\n"
+              "  error, or change the options of odd on b.\n"
+              "twin         443   down         0 of 1    -            none\n"
+              "  at a.test, b.test and 1 more\n"
+              "  twin on b is healthy but receives no requests. Run `scrimplb explain b` for\n"
+              "  details.\n"
+              "gone         443   maintenance  0 of 1    1 day        none\n"
+              "  at a.test, b.test and 1 more\n"
+              "  gone on b is draining and receives no new requests.\n"
+              "blog         443   up           1 of 2    41 days      allow\n"
+              "  at a.test, b.test and 1 more\n"
+              "  blog on b is in maintenance.\n");
     const Json json = parsed(applications_json(view))["applications"];
     ASSERT_EQ(json.size(), 5U);
     EXPECT_EQ(json[0], (Json{{"application", "blog"},
@@ -142,17 +146,14 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
                                    .weight = 100,
                                    .configured_weight = 100}}};
     view.own_sites = judge({.now = now, .is_known = true, .own = view.own, .balancers = 1}).sites;
-    EXPECT_EQ(
-        applications_text(view),
-        "APPLICATION  PORT  STATE        SINCE   WEIGHT                 CHECK                     "
-        "GUARDS  WHY\n"
-        "blog         8080  maintenance  10 min  30 (by hand, not 100)  http: succeeded in 12 ms  "
-        "none    blog on this machine is in maintenance: new disk.\n"
-        "shop         8081  down         1 s     50                     tcp: no answer yet        "
-        "none    shop on this machine has not passed its first health check yet. Wait a few "
-        "seconds. If this does not change, check the application's log.\n"
-        "wiki         8082  up           2 h     100                    none                      "
-        "none\n");
+    EXPECT_EQ(applications_text(view),
+              "APPLICATION  PORT  STATE        SINCE   WEIGHT        CHECK         GUARDS\n"
+              "blog         8080  maintenance  10 min  30 (by hand)  http: 12 ms   none\n"
+              "  blog on this machine is in maintenance: new disk.\n"
+              "shop         8081  down         1 s     50            tcp: waiting  none\n"
+              "  shop on this machine has not passed its first health check yet. Wait a few\n"
+              "  seconds. If this does not change, check the application's log.\n"
+              "wiki         8082  up           2 h     100           none          none\n");
     const Json json = parsed(applications_json(view))["applications"];
     EXPECT_EQ(json[0]["check"], (Json{{"type", "http"},
                                       {"found", "well"},

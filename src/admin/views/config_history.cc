@@ -29,11 +29,11 @@ std::string generations_json(const GenerationsView& view) {
 
 std::string generations_text(const GenerationsView& view) {
     if (view.generations.empty()) return "no configuration has been saved yet\n";
-    TextTable table({"GENERATION", "AGE", "REVISION", "BYTES", "STATE", "WHY"});
+    TextTable table({"GENERATION", "AGE", "BYTES", "STATE", "WHY"});
     for (const GenerationRow& row : view.generations) {
         const std::string state = row.pinned ? "pinned" : row.served ? "served" : "-";
-        table.add({row.name, age_text(view.now, row.at), std::to_string(row.revision),
-                   std::to_string(row.bytes), state, row.why});
+        table.add(
+            {row.name, age_text(view.now, row.at), std::to_string(row.bytes), state, row.why});
     }
     return table.text();
 }

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "text/dates.h"
 #include "text/json_writer.h"
 
@@ -22,6 +24,32 @@ Event without_rollout_figures(Event event) {
     return event;
 }
 
+constexpr std::int64_t repeated_warning_seconds = 3600;
+
+std::string field_of(const Event& event, std::string_view key) {
+    const auto found = std::ranges::find(event.fields, key, &EventField::key);
+    return found == event.fields.end() ? "" : found->value;
+}
+
+std::string news_of(const Event& event) {
+    const std::string kind = field_of(event, "kind");
+    if (kind == "member") {
+        const std::string outcome = field_of(event, "outcome");
+        const std::string role = field_of(event, "role");
+        return fmt::format("The {} {} {}.",
+                           role == "load-balancer" ? "balancer"
+                           : role == "backend"     ? role
+                                                   : "machine",
+                           field_of(event, "member"),
+                           outcome == "joined" ? "has joined"
+                           : outcome == "left" ? "has left the cluster"
+                                               : "is offline");
+    }
+    if (kind.empty() || kind == "rollout")
+        return event.severity == Severity::Info ? "" : without_rollout_figures(event).text;
+    return kind == "routine" ? "" : event.text;
+}
+
 void write(JsonWriter& json, const Event& event) {
     json.begin_object();
     json.field("number", event.number);
@@ -29,6 +57,7 @@ void write(JsonWriter& json, const Event& event) {
     json.field("severity", name_of(event.severity));
     json.field("text", event.text);
     for (const auto& [key, value] : event.fields) json.field(key, value);
+    if (!event.news.empty()) json.field("news", event.news);
     json.end_object();
 }
 
@@ -67,10 +96,22 @@ std::string_view name_of(Severity severity) {
 const Event& EventLog::record(std::int64_t at, Severity severity, std::string_view text,
                               EventFields fields) {
     ++counts_[static_cast<std::size_t>(severity)];
-    if (events_.size() == events_max) events_.pop_front();
+    if (events_.size() == events_max) {
+        const auto middle = events_.begin() + (events_max / 2);
+        const auto line = std::ranges::find(events_.begin(), middle, "", &Event::news);
+        events_.erase(line == middle ? events_.begin() : line);
+    }
     for (EventField& field : fields) field.value = shortened_event_text(field.value);
-    events_.push_back({++latest_, at, severity, shortened_event_text(text), std::move(fields)});
-    return events_.back();
+    Event event{++latest_, at, severity, shortened_event_text(text), std::move(fields)};
+    event.news = news_of(event);
+    const std::string kind = field_of(event, "kind");
+    const auto is_repeated_by_it = [&event](const Event& each) {
+        return each.at > event.at - repeated_warning_seconds && each.news == event.news;
+    };
+    if (severity != Severity::Info && (kind.empty() || kind == "rollout") &&
+        std::ranges::any_of(events_, is_repeated_by_it))
+        event.news.clear();
+    return events_.emplace_back(std::move(event));
 }
 
 std::vector<Event> EventLog::behind(std::uint64_t number) const {
@@ -108,6 +149,12 @@ std::string event_json(const Event& event) {
 
 std::string event_text(const Event& event) {
     return rfc3339(event.at) + " " + std::string(mark_of(event.severity)) + event.text;
+}
+
+std::vector<Event> only_news(std::vector<Event> events) {
+    std::erase_if(events, [](const Event& each) { return each.news.empty(); });
+    for (Event& each : events) each.text = each.news;
+    return events;
 }
 
 std::string events_json(const std::vector<Event>& events) {

@@ -3,7 +3,7 @@
 //
 // Numbers start at 1 when the node starts and grow by one. A client asks for the events after the
 // last number that it has; a gap shows that it missed some. Beyond events_max the oldest are
-// dropped.
+// dropped, and news last.
 #pragma once
 
 #include <array>
@@ -28,6 +28,9 @@ struct Event {
     Severity severity = Severity::Info;
     std::string text{};  ///< Printable.
     EventFields fields{};
+    /// What has happened to a site or a machine, for people. It is empty if the event is only a
+    /// line of the log, or repeats a recent warning.
+    std::string news{};
     friend bool operator==(const Event&, const Event&) = default;
 };
 
@@ -66,6 +69,8 @@ class EventLog {
 /// "2026-11-23T18:12:31Z rollout activated: …"; warnings and errors have "WARNING " or "ERROR "
 /// before the text.
 [[nodiscard]] std::string event_text(const Event& event);
+/// Returns the events that are news, with that as their text.
+[[nodiscard]] std::vector<Event> only_news(std::vector<Event> events);
 [[nodiscard]] std::string events_json(const std::vector<Event>& events);
 [[nodiscard]] std::string events_text(const std::vector<Event>& events);
 

@@ -14,7 +14,7 @@ TEST(EventLog, tells_what_is_behind_a_number) {
     journal.record(now, Severity::Info, "one");
     journal.record(now + 1, Severity::Warning, "two");
     const std::vector<Event> both{{1, now, Severity::Info, "one"},
-                                  {2, now + 1, Severity::Warning, "two"}};
+                                  {2, now + 1, Severity::Warning, "two", {}, "two"}};
     EXPECT_EQ(journal.behind(0), both);
     EXPECT_EQ(journal.behind(1), std::vector<Event>{both[1]});
     EXPECT_TRUE(journal.behind(2).empty());
@@ -26,9 +26,25 @@ TEST(EventLog, tells_what_is_behind_a_number) {
               R"({"number":1,"at":"2026-11-23T18:12:31Z","severity":"info","text":"one"})");
 }
 
+TEST(EventLog, keeps_news_longer_than_log_lines_and_shows_it_once) {
+    EventLog journal;
+    journal.record(
+        now, Severity::Info, "member failed: b1",
+        {{"kind", "member"}, {"outcome", "failed"}, {"member", "b1"}, {"role", "backend"}});
+    for (std::size_t i = 0; i < events_max; ++i) {
+        journal.record(now, Severity::Info, "rollout activated", {{"kind", "rollout"}});
+        journal.record(now, Severity::Warning, "b1 does not respond", routine_event());
+        journal.record(now, Severity::Warning, "no certificate");
+    }
+    EXPECT_EQ(events_text(only_news(journal.behind(0))),
+              "2026-11-23T18:12:31Z The backend b1 is offline.\n"
+              "2026-11-23T18:12:31Z WARNING no certificate\n");
+}
+
 TEST(EventLog, forgets_the_oldest_and_cuts_the_longest) {
     EventLog journal;
-    for (std::size_t i = 0; i < events_max + 3; ++i) journal.record(now, Severity::Error, "again");
+    for (std::size_t i = 0; i < events_max + 3; ++i)
+        journal.record(now, Severity::Error, std::to_string(i));
     EXPECT_EQ(journal.behind(0).size(), events_max);
     EXPECT_EQ(journal.behind(0).front().number, 4u);
     const Event& long_one = journal.record(now, Severity::Info, std::string(5000, 'x'));

@@ -106,7 +106,7 @@ void add_rollout(const ExplainSources& known, std::vector<Finding>& findings) {
         add("the proxy is pinned to generation " + rollout.pinned +
             ": changes are not applied until you run `scrimplb config unpin`");
     }
-    if (!rollout.failure.empty()) add("the last rollout failed: " + rollout.failure);
+    if (!rollout.failure.empty()) add("the last change failed: " + rollout.failure);
     if (!rollout.waits_for.empty()) add("the latest change is waiting for " + rollout.waits_for);
     if (rollout.latest > rollout.revision && rollout.pinned.empty() && rollout.failure.empty() &&
         rollout.waits_for.empty()) {
@@ -492,8 +492,8 @@ std::string explain_text(const ExplainView& view) {
         text += '\n';
         TextTable table({"WHAT", "SINCE", "WHY"});
         for (const Finding& finding : each.findings) {
-            table.add({finding.about, finding.since ? age_text(view.now, *finding.since) : "-",
-                       finding.sentence});
+            table.add({finding.about == "rollout" ? "proxy" : finding.about,
+                       finding.since ? age_text(view.now, *finding.since) : "-", finding.sentence});
         }
         text += table.text(2);
     }

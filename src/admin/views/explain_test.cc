@@ -108,10 +108,10 @@ TEST(Explain, tells_every_state_of_a_backend_in_words) {
     };
     const std::vector<Case> cases{
         {service::Availability::Unhealthy, "Target.Timeout",
-         "gets no traffic: its health check fails: no answer in time (Target.Timeout)"},
+         "gets no traffic: its health check fails: no answer in time"},
         {service::Availability::Unhealthy, "Target.ResponseCodeMismatch: 503",
          "gets no traffic: its health check fails: it answers with an unexpected status "
-         "(Target.ResponseCodeMismatch: 503)"},
+         "(503)"},
         {service::Availability::Initial, "Target.InitialHealthChecking",
          "gets no traffic: its first health checks are under way"},
         {service::Availability::Draining, "Target.DeregistrationInProgress",
@@ -120,7 +120,7 @@ TEST(Explain, tells_every_state_of_a_backend_in_words) {
          "gets no traffic: an operator has taken it out of service: disk swap"},
         {service::Availability::Unavailable, "Target.ConnectionRefused",
          "gets no traffic: requests or connections from this balancer to it fail: nothing listens "
-         "there (Target.ConnectionRefused)"}};
+         "there"}};
     for (const Case& each : cases) {
         Place place;
         place.b2_is_out(each.state, each.reason);
@@ -188,7 +188,7 @@ TEST(Explain, tells_that_an_unwell_one_is_tried_for_want_of_others) {
     place.b2().reason = "Target.Timeout";
     place.b2().note = "the application has no other healthy backend";
     EXPECT_EQ(sentence_about(place.ask("shop.test"), "b2 at 10.0.0.8:80"),
-              "gets traffic, although its health check fails: no answer in time (Target.Timeout); "
+              "gets traffic, although its health check fails: no answer in time; "
               "the application has no other healthy backend");
 }
 
@@ -249,7 +249,7 @@ TEST(Explain, tells_what_keeps_a_change_from_the_proxy) {
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Idle, .failure = "reload-failed, no nginx"};
     EXPECT_EQ(sentence_about(place.ask("b1"), "rollout"),
-              "the last rollout failed: reload-failed, no nginx");
+              "the last change failed: reload-failed, no nginx");
     place.status.rollout =
         RolloutStatus{.phase = proxy::Phase::Waiting, .waits_for = "5 old workers"};
     EXPECT_EQ(sentence_about(place.ask("lb1"), "rollout"),

@@ -186,16 +186,12 @@ void add_entrance(std::string& text, const std::vector<EntranceRow>& rows) {
 
 /// What the proxy serves, and whether a change is on its way.
 std::string rollout_line(const RolloutStatus& rollout) {
-    std::string line;
+    std::string line = "has confirmed no configuration yet";
     if (!rollout.generation.empty()) {
-        line =
-            "generation " + rollout.generation + (rollout.unheard ? " was the last" : " is served");
+        line = (rollout.unheard ? "last served configuration " : "serves configuration ") +
+               rollout.generation;
     }
-    if (rollout.phase != proxy::Phase::Idle) {
-        line += (line.empty() ? "a change is on its way: " : ", a change is on its way: ") +
-                std::string(name_of(rollout.phase));
-    }
-    if (line.empty()) line = "the proxy has confirmed no configuration yet";
+    if (rollout.phase != proxy::Phase::Idle) line += "; a change is on its way";
     line += "; " + counted(rollout.reloads, "reload") + " so far";
     if (rollout.old_workers == 0) return line;
     return line + ", " + counted(rollout.old_workers, "old worker") + " still busy";
@@ -222,10 +218,10 @@ void add_traffic(std::string& text, const StatusView& view) {
              std::to_string(view.traffic->serving) + " of " +
                  std::to_string(view.traffic->upstreams) + " serve requests");
     add_closed(text, view.traffic->closed, view.now);
-    std::string_view word = "maintenance";
     for (const WithheldRow& row : view.withheld) {
+        if (!is_planned_state(row.state)) continue;  // A failure is shown with its site.
         const std::string_view why = service::words_of_reason(row.reason);
-        add_line(text, std::exchange(word, ""),
+        add_line(text, service::name_of(row.state),
                  row.application + (row.application.empty() || row.node.empty() ? "" : " on ") +
                      row.node + (why.empty() ? "" : ": " + std::string(why)));
     }
@@ -362,7 +358,7 @@ std::string status_text(const StatusView& view) {
         std::to_string(view.alive) + " alive" +
             (view.suspect == 0 ? "" : ", " + std::to_string(view.suspect) + " of them suspected"));
     add_traffic(text, view);
-    if (view.rollout) add_line(text, "rollout", rollout_line(*view.rollout));
+    if (view.rollout) add_line(text, "proxy", rollout_line(*view.rollout));
     if (view.rollout && !view.rollout->waits_for.empty())
         add_line(text, "", view.rollout->waits_for);
     add_entrance(text, view.entrance);

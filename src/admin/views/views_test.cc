@@ -191,7 +191,7 @@ TEST(Status, begins_with_the_sites) {
                   "program       scrimplb 1.2.3, up 2 h\n"
                   "members       3 alive\n"
                   "instances     4 of 5 serve requests\n"
-                  "rollout       generation abc is served; 7 reloads so far\n");
+                  "proxy         serves configuration abc; 7 reloads so far\n");
     const Json json = parsed(status_json(view));
     EXPECT_EQ(json["degraded"], true);
     EXPECT_EQ(json["warnings"].size(), 2U);
@@ -237,7 +237,7 @@ TEST(Status, of_a_balancer_tells_whom_its_operator_keeps_out) {
                       .reason = "Target.Maintenance",
                       .node = "b2"}};
     EXPECT_NE(status_text(view).find("maintenance   b1: new disk\n"
-                                     "              shop on b2\n"),
+                                     "maintenance   shop on b2\n"),
               std::string::npos);
     const Json withheld = parsed(status_json(view))["withheld"];
     EXPECT_EQ(withheld[0], (Json{{"node", "b1"},
@@ -298,9 +298,9 @@ TEST(Generations, are_listed_the_latest_first) {
                                {{"abc", now - 20, 9, 1200, "web: new", true, false},
                                 {"def", now - 300, 8, 900, "first", false, true}}};
     EXPECT_EQ(generations_text(view),
-              "GENERATION  AGE    REVISION  BYTES  STATE   WHY\n"
-              "abc         20 s   9         1200   served  web: new\n"
-              "def         5 min  8         900    pinned  first\n");
+              "GENERATION  AGE    BYTES  STATE   WHY\n"
+              "abc         20 s   1200   served  web: new\n"
+              "def         5 min  900    pinned  first\n");
     EXPECT_EQ(parsed(generations_json(view))["generations"][1]["pinned"], true);
     EXPECT_EQ(generations_text({}), "no configuration has been saved yet\n");
 }

@@ -9,6 +9,7 @@
 
 #include "admin/judgement/conntrack.h"
 #include "admin/judgement/entrance.h"
+#include "admin/judgement/proxy_problems.h"
 #include "app/api/published_ports.h"
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
@@ -139,6 +140,7 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
     add_config_problems(sources, all);
     append_problems(all, bypassed_guard_problems(sources.live.config(), view.address));
     all.push_back(sources.disk_problem());
+    all.push_back(sources.alert_problem());
     all.push_back(
         admin::conntrack_problem(read_conntrack_value("count"), read_conntrack_value("max")));
     append_problems(all, damaged_file_problems(sources.damaged_files));
@@ -168,6 +170,8 @@ bool is_proxy_down(const ProxyDriver& proxy, const Config& config) {
 
 std::optional<Problem> proxy_failure(Balancer& balancer, const Config& config) {
     const ProxyDriver& proxy = balancer.proxy();
+    if (const std::string error = proxy.start_error(); !error.empty())
+        return admin::unstartable_proxy_problem(proxy.name(), error);
     const std::uint16_t port = config.load_balancer_config.render.http_port;
     const std::string program = proxy.is_silent() ? proxy_program(config) : "";
     if (program.empty() || !find_local_processes(program).empty() ||

@@ -15,6 +15,8 @@ constexpr const char* notified_topic = "notified";
 constexpr Duration notify_check_pause = std::chrono::seconds{1};
 /// With thousands of sites a status takes long, and is to take a small part of the time.
 constexpr int notify_time_share = 50;
+/// While nothing changes, a balancer with many sites checks less often.
+constexpr Duration quiet_pause_per_site = std::chrono::milliseconds{30};
 
 /// Tells the other balancers which alerts they need not send.
 struct SentAlerts {
@@ -38,19 +40,20 @@ void visit_fields(StructFields& json, SentAlerts& sent) {
 
 NotifyDriver::NotifyDriver(boost::asio::io_context& loop, const AdminSources& sources,
                            const service::BalancerList& balancers, runtime::PeerCalls& calls,
-                           AbsentBalancers absent)
+                           AbsentBalancers absent, NotifySender& sender)
     : sources_(sources),
       views_(sources),
       balancers_(balancers),
       calls_(calls),
       absent_(std::move(absent)),
-      sender_(loop),
+      sender_(sender),
       timer_(loop, [this](Instant now) { check(now); }) {
     calls_.serve(notified_topic, [this](const std::string& from, const Json& body, const auto&) {
         const auto sent = read_struct<SentAlerts>(body);
         if (!sent || !balancers_.answers(from)) return;
         for (const auto& [key, is_bad] : sent->alerts) notifier_.handle_sent_by_peer(key, is_bad);
     });
+    notifier_.restore(runtime::now(), sender.open_alerts());
     touch();
 }
 
@@ -65,10 +68,12 @@ void NotifyDriver::check(Instant now) {
                       std::back_inserter(alerts));
     std::ranges::move(balancer_alerts(now), std::back_inserter(alerts));
     const std::vector<admin::Alert> due = notifier_.update(now, alerts, rank);
-    timer_.arm(now + std::max(notify_check_pause, notify_time_share * (runtime::now() - now)));
+    sender_.store_open_alerts(notifier_.open_alerts());
+    earliest_ = now + std::max(notify_check_pause, notify_time_share * (runtime::now() - now));
+    const Instant quiet_until = now + (quiet_pause_per_site * std::ssize(status.judged.sites));
+    timer_.arm(notifier_.has_pending() ? earliest_ : std::max(earliest_, quiet_until));
     if (due.empty()) return;
-    sender_.send(sources_.live.config(), due,
-                 [this, due](bool is_delivered) { handle_sent(due, is_delivered); });
+    sender_.send(due, [this, due](bool is_delivered) { handle_sent(due, is_delivered); });
 }
 
 std::vector<admin::Alert> NotifyDriver::balancer_alerts(Instant now) {
@@ -82,6 +87,7 @@ std::vector<admin::Alert> NotifyDriver::balancer_alerts(Instant now) {
 void NotifyDriver::handle_sent(const std::vector<admin::Alert>& alerts, bool is_delivered) {
     notifier_.handle_sent(runtime::now(), alerts, is_delivered);
     if (!is_delivered) return;
+    sender_.store_open_alerts(notifier_.open_alerts());
     SentAlerts sent;
     for (const admin::Alert& alert : alerts) sent.alerts.push_back({alert.key, alert.is_bad});
     const Json body = struct_json(std::move(sent));

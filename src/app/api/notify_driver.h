@@ -25,10 +25,10 @@ class NotifyDriver {
     /// What the arguments refer to must outlive the driver.
     NotifyDriver(boost::asio::io_context& loop, const AdminSources& sources,
                  const service::BalancerList& balancers, runtime::PeerCalls& calls,
-                 AbsentBalancers absent);
+                 AbsentBalancers absent, NotifySender& sender);
 
-    /// Call after a change of the configuration.
-    void touch() { timer_.arm(runtime::now()); }
+    /// Call if the configuration or the state of a site may have changed.
+    void touch() { timer_.arm(earliest_); }
 
   private:
     void check(Instant now);
@@ -42,7 +42,8 @@ class NotifyDriver {
     AbsentBalancers absent_;
     admin::BalancerWatch balancer_watch_;
     admin::Notifier notifier_;
-    NotifySender sender_;
+    NotifySender& sender_;
+    Instant earliest_ = runtime::now();  ///< For the next check.
     runtime::DeadlineTimer timer_;
 };
 

@@ -18,7 +18,6 @@ OutageDriver::OutageDriver(boost::asio::io_context& loop, Parts parts)
     : parts_(std::move(parts)),
       reporter_(config().node_name),
       file_(parts_.files, config().state_dir, config().state_name()),
-      sender_(loop),
       timer_(loop, [this](Instant now) { update(now); }) {
     reporter_.handle_status(runtime::now(), file_.load());
     parts_.calls.serve(outage_claim_topic, [this](const std::string& from, const Json& body,
@@ -75,9 +74,8 @@ void OutageDriver::run_actions() {
 }
 
 void OutageDriver::run(const admin::CheckReceiver&) {
-    sender_.check_receiver(config(), [this](bool is_reachable) {
-        reporter_.handle_checked(runtime::now(), is_reachable);
-    });
+    parts_.sender.check_receiver(
+        [this](bool is_reachable) { reporter_.handle_checked(runtime::now(), is_reachable); });
 }
 
 void OutageDriver::run(const admin::ClaimMessage&) {
@@ -93,7 +91,7 @@ void OutageDriver::run(const admin::ClaimMessage&) {
 }
 
 void OutageDriver::run(const admin::SendMessage& message) {
-    sender_.send(config(), {message.alert}, [this](bool is_delivered) {
+    parts_.sender.send({message.alert}, [this](bool is_delivered) {
         reporter_.handle_sent(runtime::now(), is_delivered);
         run_actions();
     });

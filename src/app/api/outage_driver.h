@@ -27,6 +27,7 @@ class OutageDriver {
         const service::BalancerList& balancers;
         runtime::PeerCalls& calls;
         NotifyDriver::AbsentBalancers absent;
+        NotifySender& sender;
     };
 
     OutageDriver(boost::asio::io_context& loop, Parts parts);
@@ -50,7 +51,6 @@ class OutageDriver {
     Parts parts_;
     admin::OutageReporter reporter_;
     OutageFile file_;
-    NotifySender sender_;
     runtime::DeadlineTimer timer_;
 };
 

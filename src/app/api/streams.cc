@@ -41,6 +41,11 @@ Result<std::uint64_t> wanted_since(const admin::Request& request, const admin::E
         std::chrono::duration_cast<std::chrono::seconds>(*duration).count());
 }
 
+bool wants_only_news(const admin::Request& request) {
+    const auto news = request.query.find("news");
+    return news != request.query.end() && news->second == "true";
+}
+
 bool wants_server_sent(const admin::Request& request) {
     const auto accept = request.headers.find("accept");
     return accept != request.headers.end() &&
@@ -67,7 +72,8 @@ void Events::add_pages(HttpRouter& router) {
         if (!format) return admin::problem(400, format.error().message);
         const Result<std::uint64_t> since = wanted_since(request, journal_);
         if (!since) return admin::problem(400, since.error().message);
-        const std::vector<admin::Event> events = journal_.behind(*since);
+        std::vector<admin::Event> events = journal_.behind(*since);
+        if (wants_only_news(request)) events = admin::only_news(std::move(events));
         if (*format == admin::Format::Json) {
             return admin::Response{.body = admin::events_json(events)};
         }
@@ -82,7 +88,10 @@ std::vector<std::string> Events::told_since(std::uint64_t number) const {
     std::vector<std::string> lines;
     // EventLog::behind() returns all events for a number that does not exist yet.
     if (journal_.latest() == number) return lines;
-    for (admin::Event& event : journal_.behind(number)) lines.push_back(std::move(event.text));
+    for (admin::Event& event : journal_.behind(number)) {
+        if (std::ranges::count(event.fields, EventField{"kind", "rollout"}) == 0)
+            lines.push_back(std::move(event.text));
+    }
     return lines;
 }
 
@@ -107,6 +116,7 @@ void Events::follow(const admin::Request& request,
                            admin::reason::too_many_followers));
     }
     Follower follower{reply, *format == admin::Format::Text ? Form::Text : Form::Lines};
+    follower.wants_only_news = wants_only_news(request);
     if (wants_server_sent(request)) follower.form = Form::ServerSent;
     switch (follower.form) {
         case Form::Text:
@@ -123,7 +133,9 @@ void Events::follow(const admin::Request& request,
     if (followers_.size() == 1) send_keepalive();
 }
 
-void Events::send_event(const Follower& follower, const admin::Event& event) {
+void Events::send_event(const Follower& follower, admin::Event event) {
+    if (follower.wants_only_news) event.text = event.news;
+    if (event.text.empty()) return;
     switch (follower.form) {
         case Form::Text:
             return follower.reply->line(admin::event_text(event));

@@ -45,11 +45,12 @@ class Events {
     struct Follower {
         std::shared_ptr<runtime::HttpReply> reply;
         Form form;
+        bool wants_only_news = false;
     };
 
     void record(admin::Severity severity, std::string_view text, EventFields fields);
     void follow(const admin::Request& request, const std::shared_ptr<runtime::HttpReply>& reply);
-    void send_event(const Follower& follower, const admin::Event& event);
+    void send_event(const Follower& follower, admin::Event event);
     void send_keepalive();
     void forget_gone();
 

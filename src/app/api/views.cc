@@ -320,6 +320,7 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
             view.routes.back().is_plain = service::is_plain(shown, http_port);
             view.routes.back().guards = guards.of(shown);
             view.routes.back().missing_standby = status.missing_standby;
+            view.routes.back().concurrency_limit = shown.options->concurrency_limit.value_or(0);
             if (const auto& login = shown.options->forward_auth) {
                 view.routes.back().login = login->application;
                 view.routes.back().has_open_part =
@@ -329,6 +330,7 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
         latest = &shown;
         admin::RouteRow& route = view.routes.back();
         route.upstreams.push_back(row_of(status, tunnel, responsive));
+        route.upstreams.back().evidence = sources_.evidence(status);
         route.is_in_proxy = route.is_in_proxy || running.routes(status);
     }
     view.vacant = admin::vacant_rows(registry, guards);

@@ -71,6 +71,8 @@ struct AdminSources {
     std::function<std::vector<admin::Barrier>()> barriers = [] {
         return std::vector<admin::Barrier>();
     };
+    admin::EvidenceSource evidence = [](const auto&) { return admin::VisitorEvidence(); };
+    std::function<Problem()> alert_problem = [] { return Problem(); };
 };
 
 /// For how long a peer is told whose packets cannot be read. A node that wants to join tries every

@@ -192,7 +192,11 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
       devices_(loop, [this] { handle_devices(); }),
       names_(application_names(config)),
       file_(config.state_dir, config.state_name()),
-      repeated_(loop, runtime::log_line),
+      // A balancer reports the same change as an event of the site.
+      repeated_(loop,
+                [this](runtime::LogLevel level, const std::string& line) {
+                    runtime::log_event(level, line, is_balancer_ ? routine_event() : news_event());
+                }),
       earlier_balancers_(applications_,
                          [this](const std::string& member, const std::string& line) {
                              // No application has a name with a space.

@@ -40,7 +40,7 @@ BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliv
                 });
     routes.set_refused(
         [this](const std::string& member) { calls_.call(member, service::refused_topic, {}); });
-    routes.set_upstreams_listener([this](const auto& statuses) {
+    routes.add_upstreams_listener([this](const auto& statuses) {
         update_faults(statuses);
         for (const std::string& member : responder_.take_changed()) {
             calls_.call(member, service::refused_topic, {});
@@ -73,15 +73,17 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
     // What the proxy refuses is known only when a rollout has ended, which brings another call.
     const proxy::Phase phase = proxy_.rollout().phase;
     if (phase != proxy::Phase::Idle && phase != proxy::Phase::Waiting) return;
-    const std::vector<admin::FaultRow> before =
-        std::exchange(faults_, admin::backend_faults(proxy_.rollout().left_out, statuses, tunnel_));
+    std::vector<admin::FaultRow> faults =
+        admin::backend_faults(proxy_.rollout().left_out, statuses, tunnel_);
+    admin::StillServed still_served = admin::find_still_served(statuses);
+    admin::add_evidence(statuses, evidence_, faults, still_served);
+    const std::vector<admin::FaultRow> before = std::exchange(faults_, std::move(faults));
     std::vector<admin::FaultRow> changed;
     std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
     std::set<std::string> members;
     for (const admin::FaultRow& each : changed) members.insert(each.node);
 
-    const admin::StillServed served_before =
-        std::exchange(still_served_, admin::find_still_served(statuses));
+    const admin::StillServed served_before = std::exchange(still_served_, std::move(still_served));
     admin::StillServed served_changed;
     std::ranges::set_symmetric_difference(served_before, still_served_,
                                           std::inserter(served_changed, served_changed.end()));

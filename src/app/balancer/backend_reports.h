@@ -23,6 +23,7 @@ class BackendReports {
                    runtime::PeerCalls& calls, const std::optional<Network>& tunnel,
                    bool holds_requests);
 
+    void set_evidence(admin::EvidenceSource evidence) { evidence_ = std::move(evidence); }
     /// Call when the balancer's registry or rollout has changed.
     void handle_moved() { responder_.handle_table(); }
 
@@ -40,6 +41,7 @@ class BackendReports {
     runtime::PeerCalls& calls_;
     std::optional<Network> tunnel_;
     bool holds_requests_;
+    admin::EvidenceSource evidence_ = [](const auto&) { return admin::VisitorEvidence(); };
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     admin::StillServed still_served_;      ///< Likewise.

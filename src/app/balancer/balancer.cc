@@ -74,6 +74,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       folders_(loop, proxy_program(config)),
       traffic_(loop, config, rollout.options, [this](const auto& instance, const auto& outcomes) {
           routes_.outliers().handle_requests(instance, outcomes);
+          listeners_.requests(instance, outcomes);
       }) {}
 
 RegistryDriver::Hooks Balancer::registry_hooks() {

@@ -35,6 +35,7 @@ class Balancer {
         std::function<void()> moved = [] {};
         /// The served table or the certificates may have changed.
         std::function<void()> sites_changed = [] {};
+        proxy::TrafficCounts::Observer requests = [](const auto&, const auto&) {};
     };
 
     /// Fails if the target cannot be read. `files` writes into the state directory, and must

@@ -41,7 +41,7 @@ void OpeningLog::report(const std::vector<service::Opening>& openings) {
              .is_bad = true,
              .text = service::opening_text(each),
              .opened_at = runtime::now()});
-        budget_.warning(latest_.front().text);
+        budget_.warning(latest_.front().text, news_event());
         if (latest_.size() > openings_kept_max) latest_.pop_back();
     }
 }

@@ -94,10 +94,14 @@ ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
       reloads_(loop, proxy_files_, look_after_reloads(config)),
       foreign_(loop, proxy_files_, ProxyFiles(config),
                [this](bool needs_rollout) { handle_foreign_sites(needs_rollout); }),
+      stopped_check_(loop, rollout),
       ping_(
           loop, generator_, rollout,
           [this](const std::string& generation) { recall_served_table(generation); },
-          hooks_.silence_changed) {}
+          [this] {
+              stopped_check_.set_silent(ping_.is_silent());
+              hooks_.silence_changed();
+          }) {}
 
 void ProxyDriver::begin(const service::RoutingTable& served, bool needs_record) {
     needs_record_ = needs_record;
@@ -182,7 +186,10 @@ void ProxyDriver::handle_ended(const proxy::RolloutEnded& end) {
         recalled_.clear();
         recall_served_table(end.generation);
     }
-    if (end.verdict == proxy::Verdict::Activated) ping_.handle_confirmed();
+    if (end.verdict == proxy::Verdict::Activated) {
+        ping_.handle_confirmed();
+        stopped_check_.set_silent(false);
+    }
     // The first rollout also repairs a history that lacks the proxy's present generation.
     if (end.verdict == proxy::Verdict::Activated || (is_accepted && needs_record_)) remember(end);
     if (is_accepted) {

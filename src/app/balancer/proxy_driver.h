@@ -15,6 +15,7 @@
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_log.h"
 #include "app/balancer/rollout_setup.h"
+#include "app/balancer/stopped_proxy_check.h"
 #include "app/certificates/watch.h"
 #include "app/state/config_history.h"
 #include "proxy/rollout/rollout.h"
@@ -69,6 +70,10 @@ class ProxyDriver {
     /// The same, but a configuration from before the start counts too.
     [[nodiscard]] bool has_configuration() const { return is_served() || target_has_text_; }
     [[nodiscard]] bool is_silent() const { return ping_.is_silent() && has_configuration(); }
+    /// Returns why a silent proxy cannot start, or an empty string if that is not known.
+    [[nodiscard]] std::string start_error() const {
+        return is_silent() ? stopped_check_.error() : "";
+    }
     /// Returns null if it is unknown. The routes of a generation from the history have no
     /// upstreams.
     [[nodiscard]] const service::RoutingTable* served_table() const { return served_table_.get(); }
@@ -108,6 +113,7 @@ class ProxyDriver {
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
     ForeignSiteWatch foreign_;
+    StoppedProxyCheck stopped_check_;
     ProxyPing ping_;
     std::shared_ptr<const service::RoutingTable> served_table_;
     std::string recalled_;  ///< The generation that recall_served_table() has looked for.

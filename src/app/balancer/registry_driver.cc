@@ -59,7 +59,7 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
       upstreams_(loop, registry_,
                  [this](const auto& statuses) {
                      upstream_log_.log_changes(statuses);
-                     upstreams_listener_(statuses);
+                     for (const auto& listener : upstreams_listeners_) listener(statuses);
                      monitor_.set_upstreams(statuses);
                      outliers_.set_upstreams(statuses);  // Last, since it may change the registry.
                  }),

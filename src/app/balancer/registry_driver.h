@@ -83,10 +83,10 @@ class RegistryDriver {
     void set_refused(std::function<void(const std::string&)> refused) {
         refused_ = std::move(refused);
     }
-    void set_upstreams_listener(UpstreamFeed::Listener listener) {
-        upstreams_listener_ = std::move(listener);
+    void add_upstreams_listener(UpstreamFeed::Listener listener) {
+        upstreams_listeners_.push_back(std::move(listener));
     }
-    /// Calls that listener soon.
+    /// Calls those listeners soon.
     void touch_upstreams() { upstreams_.touch(); }
     /// The monitors change the registry themselves, so a rebuild may be due without a timer.
     void arm_timer();
@@ -119,7 +119,7 @@ class RegistryDriver {
     OutlierDriver outliers_;
     UpstreamLog upstream_log_;
     UpstreamFeed upstreams_;
-    UpstreamFeed::Listener upstreams_listener_ = [](const auto&) {};
+    std::vector<UpstreamFeed::Listener> upstreams_listeners_;
     std::function<void(const std::string&)> refused_ = [](const std::string&) {};
     std::vector<service::Refusal> told_refusals_;
     runtime::DeadlineTimer timer_;

@@ -57,7 +57,8 @@ void UpstreamLog::log_failovers(const std::vector<service::UpstreamStatus>& stat
         const std::string& name = each.application->name.text();
         if (on_standby_.insert(name).second && !before.contains(name)) {
             budget_.warning(
-                fmt::format("failover: {} uses its standby on {}", name, each.member_name));
+                fmt::format("failover: {} uses its standby on {}", name, each.member_name),
+                routine_event());
         }
     }
     std::set<std::string> logged;
@@ -66,7 +67,8 @@ void UpstreamLog::log_failovers(const std::vector<service::UpstreamStatus>& stat
         if (!each.in_rotation || !before.contains(name) || on_standby_.contains(name)) continue;
         if (logged.insert(name).second) {
             budget_.warning(
-                fmt::format("failback: {} uses its primary on {}", name, each.member_name));
+                fmt::format("failback: {} uses its primary on {}", name, each.member_name),
+                routine_event());
         }
     }
 }

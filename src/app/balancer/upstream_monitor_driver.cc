@@ -156,7 +156,7 @@ void UpstreamMonitorDriver::report(const service::UpstreamDown& missing) {
         line += " does not respond";
     }
     line += missing.stays.empty() ? " and receives no more requests" : " (" + missing.stays + ")";
-    missing.stays.empty() ? budget_.warning(line) : budget_.info(line);
+    missing.stays.empty() ? budget_.warning(line, routine_event()) : budget_.info(line);
 }
 
 }  // namespace scrimp::app

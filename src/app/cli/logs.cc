@@ -21,14 +21,14 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* events_footer =
-    "The node keeps the last 500 log lines of level info or higher, until it restarts.\n"
-    "With --since TIME, a balancer also shows outages, deployments and access changes of up\n"
-    "to 30 days ago.\n"
+    "The node keeps its recent events until it restarts. With --since TIME, a balancer also\n"
+    "shows outages, deployments and access changes of up to 30 days ago.\n"
+    "`scrimplb logs` and --format json include the other lines of the node's log.\n"
     "Example:\n"
     "  scrimplb events --since 10m\n";
 
 constexpr const char* logs_footer =
-    "Run this on a balancer. Without a site, the command shows the node's events.\n"
+    "Run this on a balancer. Without a site, the command shows the node's recent log.\n"
     "Examples:\n"
     "  scrimplb logs shop.example.com -f\n"
     "  scrimplb logs shop.example.com/api --failures --since 2h\n";
@@ -60,7 +60,7 @@ int print_joined(Json events, const Result<runtime::AdminAnswer>& recent) {
     return 0;
 }
 
-int print_events(const LogWords& words) {
+int print_events(const LogWords& words, bool only_news) {
     const std::string since = "?since=" + runtime::percent_encoded(words.since);
     const bool is_number = std::ranges::all_of(words.since, ascii::is_digit);
     const auto earlier =
@@ -75,8 +75,9 @@ int print_events(const LogWords& words) {
     for (const Json& each : stored) std::puts(json_text(each).c_str());
     if (words.format == "text") std::fputs(earlier->c_str(), stdout);
     std::fflush(stdout);
-    return words.follow ? follow_and_print(words, "/v1/events/follow" + since)
-                        : ask_and_print(words, "/v1/events" + since);
+    const std::string query = since + (only_news ? "&news=true" : "");
+    return words.follow ? follow_and_print(words, "/v1/events/follow" + query)
+                        : ask_and_print(words, "/v1/events" + query);
 }
 
 Result<admin::RequestList> ask_requests(AdminOptions node, const admin::RequestQuery& query) {
@@ -136,7 +137,7 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
     };
     verbs.push_back({add("events", "Show recent events, such as failed machines and changed sites",
                          events_footer),
-                     [words] { return print_events(*words); }});
+                     [words] { return print_events(*words, words->format == "text"); }});
 
     CLI::App* const logs = add("logs", "Show a site's access log", logs_footer);
     CLI::Option* const site =
@@ -151,7 +152,7 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
             ->needs(site);
     verbs.push_back({logs, [words, lines] {
                          if (words->query.site.empty() && !words->query.failures_only)
-                             return print_events(*words);
+                             return print_events(*words, false);
                          if (lines->empty() && words->since != "0")
                              words->query.lines = admin::listed_requests_max;
                          return print_requests(*words);

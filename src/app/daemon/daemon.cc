@@ -110,9 +110,11 @@ int run_daemon(Config config) {
     }
     decide_public_members(config);
     Daemon daemon(config);
-    runtime::log_info(std::string("scrimplb " SCRIMP_VERSION " starts as ") +
-                      (config.load_balancer ? "load balancer " : "backend ") + config.node_name +
-                      ", configured by " + config.path);
+    runtime::log_event(runtime::LogLevel::Info,
+                       std::string("scrimplb " SCRIMP_VERSION " starts as ") +
+                           (config.load_balancer ? "load balancer " : "backend ") +
+                           config.node_name + ", configured by " + config.path,
+                       news_event());
     for (const std::string& warning : config.warnings) runtime::log_warning(warning);
     if (const Result<void> prepared = daemon.prepare(); !prepared) {
         runtime::flush_log();

@@ -46,12 +46,14 @@ void RunningNode::start_notifications(const AdminSources& sources) {
                       [this](const auto& row) { return peers_.records->is_forgotten(row.name); });
         return rows;
     };
+    api_.alerts = std::make_unique<NotifySender>(api_.router, live_, files_);
     if (balancer()) {
-        balancing_.notifier =
-            std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers, peers_.calls, absent);
+        balancing_.notifier = std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers,
+                                                             peers_.calls, absent, *api_.alerts);
     } else {
         serving_.outages = std::make_unique<OutageDriver>(
-            loop_, OutageDriver::Parts{sources, files_, peers_.balancers, peers_.calls, absent});
+            loop_, OutageDriver::Parts{sources, files_, peers_.balancers, peers_.calls, absent,
+                                       *api_.alerts});
     }
 }
 
@@ -59,11 +61,16 @@ void RunningNode::start_monitoring(const AdminSources& sources) {
     if (balancer()) {
         balancing_.reach = std::make_unique<ReachDriver>(ReachDriver::Parts{
             api_.router, config_, files_, balancer()->request_log().thread(),
-            balancer()->registry(), balancer()->proxy(), *peers_.acme, peers_.calls});
+            balancer()->registry(), balancer()->proxy(), *peers_.acme, peers_.calls, [this] {
+                return peers_.balancers.all().size() > 1 ||
+                       !peers_.offline.absent_balancers().empty();
+            }});
+        start_visits();
         balancing_.history = std::make_unique<HistoryDriver>(loop_, sources, files_, peers_.calls);
     }
     add_history_routes(api_.router, sources, balancing_.history.get());
     if (!backend()) return;
+    permit_visits(peers_.calls, live_);
     const auto address_of = [this](const std::string& name) -> std::string {
         if (!session()) return "";
         for (const auto& each : session()->balancers()) {
@@ -76,6 +83,21 @@ void RunningNode::start_monitoring(const AdminSources& sources) {
     };
     serving_.prober = std::make_unique<OutsideProber>(
         OutsideProber::Parts{loop_, live_, peers_.balancers, peers_.calls, address_of});
+}
+
+void RunningNode::start_visits() {
+    const auto changed = [this] {
+        routes()->touch_upstreams();
+        balancing_.history->touch();
+        balancing_.notifier->touch();
+    };
+    balancing_.visits = std::make_unique<VisitDriver>(
+        VisitDriver::Parts{loop_, config_.load_balancer_config.render, *routes(), peers_.calls,
+                           balancing_.reach->baseline(), api_.alerts->open_alerts(),
+                           [this] { balancing_.reach->store_baseline(); }, changed});
+    VisitDriver* const visits = balancing_.visits.get();
+    balancer()->listeners().requests = std::bind_front(&VisitDriver::handle_requests, visits);
+    balancing_.reports->set_evidence(std::bind_front(&VisitDriver::evidence, visits));
 }
 
 AdminSources RunningNode::admin_sources() {
@@ -109,7 +131,9 @@ AdminSources RunningNode::admin_sources() {
                 if (balancing_.reach) return balancing_.reach->barriers();
                 return serving_.prober ? serving_.prober->barriers()
                                        : std::vector<admin::Barrier>();
-            }};
+            },
+        .evidence = [this](const auto& status) { return balancing_.visits->evidence(status); },
+        .alert_problem = [this] { return api_.alerts->problem(); }};
 }
 
 NodeActions RunningNode::node_actions() {

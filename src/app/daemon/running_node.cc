@@ -184,6 +184,7 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         snapshot_.touch();  // The file includes the members that the balancer keeps.
         if (api_.logins) api_.logins->touch();
         if (balancing_.history) balancing_.history->touch();
+        if (balancing_.notifier) balancing_.notifier->touch();
     };
     return {};
 }
@@ -380,6 +381,7 @@ void RunningNode::apply(const Config& config) {
     if (balancer()) balancer()->apply(config);
     peers_.options->handle_files();
     if (balancing_.notifier) balancing_.notifier->touch();
+    api_.alerts->handle_config();
     if (serving_.outages) serving_.outages->touch();
     apply_challenges(*peers_.acme, config);
     api_.logins->touch();

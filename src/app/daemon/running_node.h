@@ -52,6 +52,7 @@
 #include "app/monitor/history_driver.h"
 #include "app/monitor/outside_prober.h"
 #include "app/monitor/reach_driver.h"
+#include "app/monitor/visit_driver.h"
 #include "app/state/state_files.h"
 #include "app/tunnel/tunnel_driver.h"
 #include "providers/providers.h"
@@ -115,6 +116,7 @@ class RunningNode {
         std::unique_ptr<EntranceDriver> entrance;  ///< Null if there is nothing to keep.
         std::unique_ptr<UsedNames> names;
         std::unique_ptr<ReachDriver> reach;
+        std::unique_ptr<VisitDriver> visits;
         std::unique_ptr<HistoryDriver> history;
     };
     /// All null unless this node has applications.
@@ -129,6 +131,7 @@ class RunningNode {
         LeaveProgress leave_progress;
         FinishedRollout finished_rollout;
         HttpRouter router;
+        std::unique_ptr<NotifySender> alerts{};
         std::unique_ptr<LoginDriver> logins{};
         std::unique_ptr<EvaluationDriver> evaluations{};
     };
@@ -181,6 +184,7 @@ class RunningNode {
     void open_api();
     void start_notifications(const AdminSources& sources);
     void start_monitoring(const AdminSources& sources);
+    void start_visits();
     [[nodiscard]] AdminSources admin_sources();
     [[nodiscard]] NodeActions node_actions();
     void reload_and_report(const NodeActions::Told& report);

@@ -56,12 +56,13 @@ void HistoryDriver::sample(Instant now) {
     for (const admin::SiteEvent& each :
          recorder_.sample({now, status.now}, interval_ + sample_delay_max, sites))
         report(each);
+    for (const std::string& each : news_.sample(now, sites)) budget_.info(each, news_event());
     sampled_at_ = now;
     interval_ =
         sample_interval +
         (sample_interval_per_site *
          std::max(std::ssize(sites), static_cast<std::ptrdiff_t>(status.traffic->upstreams)));
-    recorder_.has_suspicion() ? touch() : timer_.arm(now + interval_);
+    recorder_.has_suspicion() || news_.has_pending() ? touch() : timer_.arm(now + interval_);
     if (now >= store_at_ && !is_storing_) store();
 }
 
@@ -132,6 +133,7 @@ void HistoryDriver::read(admin::HistoryView view,
     if (open_reads_ == history_reads_max)
         return done(fail("the node is busy with other requests for its history"));
     ++open_reads_;
+    view.set_ongoing(recorder_.ongoing());
     files_.run(
         [view = std::move(view), folder = folder_, unsaved = recorder_.unsaved()]() mutable {
             return load_hours(folder, view).map([&] {

@@ -6,6 +6,7 @@
 
 #include "admin/history/history_recorder.h"
 #include "admin/history/history_view.h"
+#include "admin/history/site_news.h"
 #include "admin/history/table_changes.h"
 #include "app/api/views.h"
 #include "runtime/drivers/peer_calls.h"
@@ -40,6 +41,7 @@ class HistoryDriver {
     runtime::FileThread& files_;
     std::string folder_;  ///< Empty if nothing is stored.
     admin::HistoryRecorder recorder_;
+    admin::SiteNews news_;
     admin::TableChanges changes_;
     runtime::LineBudget budget_;
     Duration interval_{};

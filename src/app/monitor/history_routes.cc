@@ -81,7 +81,7 @@ void send_earlier_events(const HistoryQuery& query, const admin::EventLog& log,
                               .text = std::move(omitted)});
         }
         for (const admin::SiteEvent& each : view->events()) {
-            admin::Event event = admin::as_logged(each);
+            admin::Event event = admin::as_logged(each, view->is_ongoing(each));
             const bool is_earlier =
                 each.at < end || (each.at == end &&
                                   std::ranges::count(logged, event.text, &admin::Event::text) == 0);

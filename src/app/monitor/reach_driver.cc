@@ -138,24 +138,29 @@ void ReachDriver::visit(const std::string& domain) {
     const service::StepRequest step{.step = service::OrderStep::Visit,
                                     .domain = domain,
                                     .proof = random_proof(),
-                                    .http_port = web.http_port};
+                                    .http_port = web.http_port,
+                                    .addresses = watch_.domains().state(domain).addresses};
     const auto address = parse_ip(*watch_.domains().state(domain).addresses.begin());
     const bool is_cdn =
         address && !web.trusted_proxies.empty() && is_allowed(*address, web.trusted_proxies);
-    parts_.acme.add({step.proof.token, step.proof.answer}, [this, step, is_cdn](
-                                                               bool is_published,
-                                                               const std::string&) {
-        fetch(service::acme_argument, service::encode_step(step),
-              [this, step, is_cdn, is_published](const Result<std::string>& output) {
-                  const auto fate = output.and_then(service::parse_step_result)
-                                        .map(&service::StepResult::fate)
-                                        .value_or(service::StepFate::Unavailable);
-                  parts_.acme.remove(step.proof.token);
-                  watch_.domains().handle_visit(runtime::now(), step.domain,
-                                                admin::visit_verdict(fate, is_cdn, is_published));
-                  visit_next();
-              });
-    });
+    parts_.acme.add(
+        {step.proof.token, step.proof.answer},
+        [this, step, is_cdn](bool is_published, const std::string&) {
+            fetch(service::acme_argument, service::encode_step(step),
+                  [this, step, is_cdn, is_published](const Result<std::string>& output) {
+                      const service::StepResult result =
+                          output.and_then(service::parse_step_result)
+                              .value_or(service::StepResult{service::StepFate::Unavailable});
+                      parts_.acme.remove(step.proof.token);
+                      admin::VisitedAddresses facts{own_addresses_, parts_.has_other_balancers()};
+                      if (!is_cdn) facts.silent = result.silent;
+                      if (!is_cdn && is_published) facts.foreign = result.foreign;
+                      watch_.domains().handle_visit(
+                          runtime::now(), step.domain,
+                          admin::visit_verdict(result.fate, is_cdn, is_published), facts);
+                      visit_next();
+                  });
+        });
 }
 
 void ReachDriver::probe() {
@@ -191,12 +196,16 @@ void ReachDriver::publish() {
     }
 }
 
+void ReachDriver::store_baseline() {
+    if (baseline_.take_change(runtime::now()) && !path_.empty())
+        parts_.files.writes().replace(path_, baseline_.text());
+}
+
 void ReachDriver::end_round() {
     const Instant now = runtime::now();
     publish();
     baseline_.expire(now);
-    if (baseline_.take_change(now) && !path_.empty())
-        parts_.files.writes().replace(path_, baseline_.text());
+    store_baseline();
     is_running_ = false;
     due_ = now + (watch_.has_suspicion() ? reach_pause_min
                   : barriers_.empty()    ? reach_interval

@@ -30,12 +30,16 @@ class ReachDriver {
         const ProxyDriver& proxy;
         AcmeDriver& acme;
         runtime::PeerCalls& calls;
+        std::function<bool()> has_other_balancers;  ///< Offline balancers count too.
     };
     explicit ReachDriver(const Parts& parts);
 
     /// Call after a rollout. New domains and ports are checked soon.
     void touch();
     [[nodiscard]] const std::vector<admin::Barrier>& barriers() const { return barriers_; }
+    [[nodiscard]] admin::Baseline& baseline() { return baseline_; }
+    /// Writes the baseline if Baseline::take_change() asks for it.
+    void store_baseline();
 
   private:
     void handle_request(const std::shared_ptr<runtime::HttpReply>& reply);

@@ -5,10 +5,15 @@
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "admin/views/redaction.h"
 #include "app/config/config.h"
 #include "app/config/keys.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/line_diff.h"
@@ -29,6 +34,22 @@ Result<void> retry_write(CommandOptions command, const std::function<Result<void
     return command.retry(write).map_error([](const Error& error) {
         return Error{error.message + ". Correct that, then run the command again"};
     });
+}
+
+/// A changed secret looks the same before and after, so its two lines become one.
+std::string without_equal_lines(std::string_view difference) {
+    std::vector<std::string> lines;
+    while (!difference.empty()) {
+        std::string line(take_line(difference));
+        const auto removed =
+            line.starts_with('+') ? std::ranges::find(lines, "-" + line.substr(1)) : lines.end();
+        if (removed != lines.end()) {
+            lines.erase(removed);
+            line += "  (a new value)";
+        }
+        lines.push_back(std::move(line));
+    }
+    return fmt::format("{}", fmt::join(lines, "\n"));
 }
 
 /// Renames an existing `copy` to the first free number, unless it already contains `text`.
@@ -64,7 +85,8 @@ std::string ManagedFile::difference(const std::string& text) const {
     (void)redaction.shown(content_);
     (void)redaction.shown(parse_json(text).value_or(Json()));
     const std::string before = decode_text(this->text()).value_or("");
-    return std::string(trimmed(redaction.cleaned(proxy::line_diff(path_, before, "new", text))));
+    return std::string(trimmed(
+        without_equal_lines(redaction.cleaned(proxy::line_diff(path_, before, "new", text)))));
 }
 
 Result<void> ManagedFile::may_replace(const std::string& text,

@@ -134,37 +134,8 @@ Result<void> predict_setting(const LocalNode& node, const CommandOptions& comman
     return {};
 }
 
-}  // namespace
-
-std::vector<NodeSetting> all_settings() {
-    std::vector<NodeSetting> all;
-    for (const KeySpec& key : node_keys()) all.push_back({{std::string(key.name)}, key});
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const NodeSetting section = all[i];
-        if (section.spec.type.members == nullptr || section.spec.type.is_list) continue;
-        for (const KeySpec& key : section.spec.type.members()) {
-            all.push_back({section.path, key});
-            all.back().path.emplace_back(key.name);
-        }
-    }
-    return all;
-}
-
-Result<NodeSetting> find_setting(const std::string& typed) {
-    std::string name = lower(trimmed(typed));
-    std::ranges::replace(name, '_', '-');
-    for (NodeSetting& each : all_settings()) {
-        std::string whole;
-        for (const std::string& key : each.path) whole.append(".").append(key);
-        if (whole.ends_with("." + name)) return std::move(each);
-    }
-    return fail(in_quotes(typed) +
-                " is not a setting of the node. configuration.md lists the settings, and "
-                "`scrimplb set SITE` lists the options of a site");
-}
-
-Result<void> set_setting(const NodeSetting& named, const std::vector<std::string>& words,
-                         const LocalNode& node, const CommandOptions& command) {
+Result<void> change_setting(const NodeSetting& named, const std::vector<std::string>& words,
+                            const LocalNode& node, const CommandOptions& command) {
     const ValueType& type = named.spec.type;
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
@@ -218,6 +189,51 @@ Result<void> set_setting(const NodeSetting& named, const std::vector<std::string
             .and_then([&] { return await_sites(*before, node.client, command); });
     if (!undone) CommandOptions::warn(undone.error().message);
     return works;
+}
+
+/// A failure is only a warning, because the receiver may be set up later.
+void send_test_alert(const LocalNode& node, const CommandOptions& command) {
+    const auto sent = node.client.act("/v1/test-alert", Json::object());
+    if (sent) return command.report("notify", *sent);
+    CommandOptions::warn("the setting is kept, but a test message was not delivered: " +
+                         sent.error().message);
+}
+
+}  // namespace
+
+std::vector<NodeSetting> all_settings() {
+    std::vector<NodeSetting> all;
+    for (const KeySpec& key : node_keys()) all.push_back({{std::string(key.name)}, key});
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const NodeSetting section = all[i];
+        if (section.spec.type.members == nullptr || section.spec.type.is_list) continue;
+        for (const KeySpec& key : section.spec.type.members()) {
+            all.push_back({section.path, key});
+            all.back().path.emplace_back(key.name);
+        }
+    }
+    return all;
+}
+
+Result<NodeSetting> find_setting(const std::string& typed) {
+    std::string name = lower(trimmed(typed));
+    std::ranges::replace(name, '_', '-');
+    for (NodeSetting& each : all_settings()) {
+        std::string whole;
+        for (const std::string& key : each.path) whole.append(".").append(key);
+        if (whole.ends_with("." + name)) return std::move(each);
+    }
+    return fail(in_quotes(typed) +
+                " is not a setting of the node. configuration.md lists the settings, and "
+                "`scrimplb set SITE` lists the options of a site");
+}
+
+Result<void> set_setting(const NodeSetting& named, const std::vector<std::string>& words,
+                         const LocalNode& node, const CommandOptions& command) {
+    return change_setting(named, words, node, command).map([&] {
+        if (named.path.back() == "notify" && !words.empty() && !command.changes_nothing())
+            send_test_alert(node, command);
+    });
 }
 
 }  // namespace scrimp::app

@@ -53,8 +53,9 @@ std::vector<std::string> paths_in_folder(const std::string& directory) {
 std::vector<std::string> rewritten_state_files(const std::string& directory,
                                                const std::string& node) {
     std::vector<std::string> paths;
-    for (const char* const name : {"members.json", "maintenance.json", "offline.json",
-                                   "decisions.json", "outage.json", "checks.json", "files.json"})
+    for (const char* const name :
+         {"members.json", "maintenance.json", "offline.json", "decisions.json", "outage.json",
+          "checks.json", "alerts.json", "files.json"})
         paths.push_back(state_file_path(directory, node, name));
     paths.push_back(state_file_path(directory, node, "public-members"));
     for (const char* const name :

@@ -3,6 +3,7 @@
 // asks the same for visitors, who may be in a private network.
 #include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "base/challenge_path.h"
 #include "base/endpoint.h"
@@ -19,7 +20,8 @@ constexpr std::size_t checked_addresses_max = 8;
 constexpr Duration check_longest = std::chrono::seconds{5};
 constexpr std::uint16_t acme_port = 80;
 
-enum class Reply : std::uint8_t { Ours, Foreign, None };
+/// A CDN's bot check rejects every client but a browser, so it hides what is behind it.
+enum class Reply : std::uint8_t { Ours, Foreign, BotCheck, None };
 
 Reply reply_of(HttpClient& client, const service::StepRequest& step, const Endpoint& address) {
     const auto response = client.send({.url = "http://" + service::sample_host_of(step.domain) +
@@ -35,6 +37,9 @@ Reply reply_of(HttpClient& client, const service::StepRequest& step, const Endpo
     if (response && response->status == status::ok && response->body == step.proof.answer) {
         return Reply::Ours;
     }
+    if (response && (response->status == status::forbidden ||
+                     response->status == status::too_many_requests || response->status == 503))
+        return Reply::BotCheck;
     return client.connected() ? Reply::Foreign : Reply::None;
 }
 
@@ -43,19 +48,48 @@ std::string record_of(const std::string& domain, const Endpoint& address) {
            address.ip_text() + ",";
 }
 
+/// With `tries_own_port`, the balancer's HTTP port is tried if port 80 does not lead to it.
+Reply reply_at(HttpClient& client, const service::StepRequest& step, Endpoint address,
+               bool tries_own_port) {
+    address.port = acme_port;
+    const Reply reply = reply_of(client, step, address);
+    if (reply == Reply::Ours || !tries_own_port || step.http_port == acme_port) return reply;
+    address.port = step.http_port;
+    const Reply second = reply_of(client, step, address);
+    return reply == Reply::BotCheck && second == Reply::None ? reply : second;
+}
+
+service::StepResult visit_addresses(const service::StepRequest& step) {
+    HttpClient client(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed);
+    service::StepResult result;
+    std::multiset<Reply> replies;
+    for (const std::string& each : step.addresses) {
+        const Result<Endpoint> address = parse_ip(each);
+        if (!address || replies.size() == checked_addresses_max) continue;
+        const Reply reply = *replies.insert(reply_at(client, step, *address, true));
+        if (reply == Reply::Foreign) result.foreign.insert(each);
+        if (reply == Reply::None) result.silent.insert(each);
+    }
+    result.fate = replies.contains(Reply::Ours)       ? StepFate::Done
+                  : replies.contains(Reply::BotCheck) ? StepFate::Uncertain
+                  : replies.contains(Reply::Foreign)  ? StepFate::NotOurs
+                                                      : StepFate::Unreachable;
+    return result;
+}
+
 }  // namespace
 
 service::StepResult check_domain(const service::StepRequest& step) {
+    if (step.step == service::OrderStep::Visit) return visit_addresses(step);
     const std::string& domain = step.domain;
-    const bool is_visit = step.step == service::OrderStep::Visit;
-    if (domain.starts_with('*') && !is_visit) {
+    if (domain.starts_with('*')) {
         return {StepFate::NoRecord,
                 "a wildcard is validated by DNS, and " + domain +
                     " is outside the zone of public-dns: add a CNAME record from " +
                     service::challenge_name_of(domain) + " to " +
                     service::challenge_name_of(step.zone.name)};
     }
-    const bool needs_public = step.authority.is_public && !is_visit;
+    const bool needs_public = step.authority.is_public;
     const auto is_private = [](const auto& each) { return is_allowed(each, private_networks()); };
     auto addresses =
         look_up_addresses({.end = std::chrono::steady_clock::now() + 2 * check_longest},
@@ -80,14 +114,9 @@ service::StepResult check_domain(const service::StepRequest& step) {
     addresses.resize(std::min(addresses.size(), checked_addresses_max));
     HttpClient client(std::chrono::seconds{service::order_step_seconds_max}, TimeLimit::Fixed);
     bool is_ours = false;
-    for (Endpoint address : addresses) {
-        address.port = acme_port;
-        Reply reply = reply_of(client, step, address);
-        if (reply != Reply::Ours && !needs_public && step.http_port != acme_port) {
-            address.port = step.http_port;
-            reply = reply_of(client, step, address);
-        }
-        if (reply == Reply::Foreign) {
+    for (const Endpoint& address : addresses) {
+        const Reply reply = reply_at(client, step, address, !needs_public);
+        if (reply == Reply::Foreign || reply == Reply::BotCheck) {
             return {StepFate::NotOurs,
                     record_of(domain, address) +
                         " points to a server that is not one of this cluster's balancers: point "

@@ -67,8 +67,8 @@ std::int64_t step_at(Instant now) {
 
 service::RequestOutcomes outcome_of_status(unsigned status) {
     if (status == 0 || status == 499 || status == 504) return {.unanswered = 1};
-    return status >= 500 ? service::RequestOutcomes{.failed = 1}
-                         : service::RequestOutcomes{.answered = 1};
+    if (status >= 500) return {.failed = 1};
+    return {.answered = 1, .pages = status < 300 || status == 304 ? 1U : 0U};
 }
 
 struct TrafficMeter::Counts {

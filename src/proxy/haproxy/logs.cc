@@ -151,6 +151,7 @@ struct StatCounts {
     LatencyEstimate latency{};
     std::uint64_t client_errors = 0;
     std::uint64_t bytes = 0;
+    std::uint64_t pages = 0;
 };
 
 StatCounts counts_of(const StatLine& line, bool is_backend) {
@@ -159,7 +160,8 @@ StatCounts counts_of(const StatLine& line, bool is_backend) {
     StatCounts counts{.requests = line.count("stot"),
                       .errors = line.count("hrsp_5xx"),
                       .client_errors = line.count("hrsp_4xx"),
-                      .bytes = line.count("bout")};
+                      .bytes = line.count("bout"),
+                      .pages = line.count("hrsp_1xx") + line.count("hrsp_2xx")};
     if (is_backend) {
         if (line.text("mode") == "tcp") counts.errors = line.count("econ");
         return counts;
@@ -184,6 +186,7 @@ service::RequestOutcomes outcomes_between(const StatCounts& had, StatCounts& cou
     const std::uint64_t broken = more(counts.broken, had.broken);
     service::RequestOutcomes outcomes{more(counts.answers, had.answers), more(errors, broken),
                                       broken};
+    outcomes.pages = more(counts.pages, had.pages);
     const bool none_ended = outcomes.answered + errors == 0;
     counts.is_waiting = none_ended && begun > 0;
     if (none_ended && had.is_waiting) outcomes.unanswered = 1;

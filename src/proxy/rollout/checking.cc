@@ -126,7 +126,7 @@ class Checking final : public PhaseMachine {
         std::optional<WorkerWait>& wait = context_.worker_wait;
         if (!wait) {
             context_.actions.add(
-                RolloutNotice{"a rollout waits for " + wait_in_words(context_.old_workers) +
+                RolloutNotice{"a change waits for " + wait_in_words(context_.old_workers) +
                               "; worker_shutdown_timeout limits how long they stay"});
         }
         wait = WorkerWait{.since = wait ? wait->since : now, .count_at = now + count_interval};

@@ -101,6 +101,32 @@ CheckOutcome failed_outcome(const Result<CommandEnd, StartFault>& end) {
     return failed_check(reason::command_failed, end->fate_text());
 }
 
+/// Discards the rest of a response for a moment, so that the application logs no broken connection.
+struct BodyDrain {
+    static constexpr std::size_t bytes_max = std::size_t{1} << 20;
+
+    static void start(tcp::socket socket) {
+        const auto drain = std::make_shared<BodyDrain>(std::move(socket));
+        drain->timeout.async_wait([weak = std::weak_ptr(drain)](error_code ignored) {
+            if (const auto running = weak.lock()) running->socket.close(ignored);
+        });
+        read(drain, 0);
+    }
+    static void read(const std::shared_ptr<BodyDrain>& drain, std::size_t total) {
+        drain->socket.async_read_some(boost::asio::buffer(drain->chunk),
+                                      [drain, total](const error_code& error, std::size_t bytes) {
+                                          if (!error && total < bytes_max)
+                                              read(drain, total + bytes);
+                                      });
+    }
+    explicit BodyDrain(tcp::socket open)
+        : socket(std::move(open)), timeout(socket.get_executor(), std::chrono::seconds{1}) {}
+
+    tcp::socket socket;
+    boost::asio::steady_timer timeout;
+    std::array<char, 16384> chunk{};
+};
+
 }  // namespace
 
 HealthDriver::HealthDriver(boost::asio::io_context& loop, service::Health& health, Changed changed)
@@ -356,6 +382,7 @@ void CheckRun::Asking::await_close() {
 
 void CheckRun::Asking::judge() {
     if (const auto outcome = service::judge_check_answer(check, received)) {
+        if (check.keeps_head) BodyDrain::start(std::move(socket));
         return finish(*outcome);
     }
     read_more();

@@ -41,6 +41,7 @@ static void visit_fields(StructFields& json, StepRequest& request) {
     json.optional("zone", request.zone);
     json.optional("txt_name", request.txt_name, any_text);
     json.optional("change", request.change, any_text);
+    json.unless_empty("addresses", request.addresses);
 }
 
 static void visit_fields(StructFields& json, StepResult& result) {
@@ -57,6 +58,8 @@ static void visit_fields(StructFields& json, StepResult& result) {
     json.optional("registered", result.registered, any_text);
     json.optional("change", result.change, any_text);
     json.optional("is_unread", result.is_unread);
+    json.unless_empty("foreign", result.foreign);
+    json.unless_empty("silent", result.silent);
 }
 
 std::string encode_step(const StepRequest& request) {

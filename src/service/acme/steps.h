@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -25,7 +26,7 @@ enum class OrderStep : std::uint8_t {
     // Only with a zone in `public-dns`:
     Publish,   ///< Adds the TXT value of a DNS-01 challenge.
     Withdraw,  ///< Removes that value.
-    Visit,     ///< As Check, for a domain that has its certificate. Private addresses count.
+    Visit,     ///< Like Check, but for visitors, and with a result for each address.
     Await,     ///< Asks the name servers for the value. Uncertain: none can be asked from here.
 };
 
@@ -61,6 +62,7 @@ struct StepRequest {
     DnsZone zone{};
     std::string txt_name{};  ///< Where the proof is in the zone. Empty: validation is by HTTP.
     std::string change{};    ///< Await: see RecordsResult.
+    std::set<std::string> addresses{};  ///< Visit: those of the domain.
 };
 
 enum class StepFate : std::uint8_t {
@@ -91,6 +93,8 @@ struct StepResult {
     std::string registered{};  ///< Check: the domain's public suffix, with one more label.
     std::string change{};      ///< Publish: see RecordsResult, as for the next.
     bool is_unread = false;
+    std::set<std::string> foreign{};  ///< Visit: the addresses at which another server responds.
+    std::set<std::string> silent{};   ///< Visit: those that accept no connection.
 };
 
 [[nodiscard]] std::string encode_step(const StepRequest& request);

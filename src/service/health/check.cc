@@ -45,13 +45,14 @@ std::optional<CheckOutcome> judge_http(const Check& check, std::string_view rece
         const bool is_well = std::ranges::any_of(check.statuses, [&](const StatusRange& range) {
             return status >= range.first && status <= range.last;
         });
-        if (is_well) return CheckOutcome{.well = true};
-        if (status >= 200) return mismatch(std::to_string(status));
+        if (is_well && !check.keeps_head) return CheckOutcome{.well = true};
+        if (!is_well && status >= 200) return mismatch(std::to_string(status));
+        const std::size_t last_line = std::min(received.find("\n\r\n"), received.find("\n\n"));
+        if (last_line == std::string_view::npos) return std::nullopt;
+        if (is_well)
+            return CheckOutcome{.well = true, .head = std::string(received.substr(0, last_line))};
         // An interim response (1xx): the final one follows its head.
-        constexpr std::string_view head_end = "\r\n\r\n";
-        const std::size_t next = received.find(head_end);
-        if (next == std::string_view::npos) return std::nullopt;
-        received.remove_prefix(next + head_end.size());
+        received.remove_prefix(received.find('\n', last_line + 1) + 1);
     }
 }
 

@@ -67,6 +67,7 @@ struct Check {
     /// If the connection is refused, the check is made at 127.0.0.1 or ::1 instead.
     bool accepts_loopback = false;
     bool refuses_ipv6_loopback = false;  ///< In spite of that: a tunnel does not forward to it.
+    bool keeps_head = false;             ///< Http: a successful outcome has the response's head.
     friend bool operator==(const Check&, const Check&) = default;
 };
 
@@ -80,6 +81,7 @@ struct CheckOutcome {
     /// nothing about the application.
     bool hindered = false;
     std::string loopback{};  ///< The address, if Check::accepts_loopback has applied.
+    std::string head{};      ///< The status line and the headers, if Check::keeps_head is set.
     friend bool operator==(const CheckOutcome&, const CheckOutcome&) = default;
 };
 
@@ -108,7 +110,7 @@ inline constexpr std::size_t check_answer_bytes_max = std::size_t{64} << 10;
 //
 //   in   {"url":"https://shop.example:8443/","to":"10.0.0.6:8443","target":"/up",
 //         "headers":["Host: shop.example"],"body":"","milliseconds":2000}
-//   out  HTTP/1.1 200, an empty line, and for grpc the body
+//   out  HTTP/1.1 200, any Location and Set-Cookie, an empty line, and for grpc the body
 //
 // `to` is where it connects, whatever the URL names; the name in the URL is for TLS. `body` is
 // Base64; with one the request is a POST over HTTP/2. With an empty `target` there is no request.

@@ -44,7 +44,7 @@ struct BackendReport {
     std::vector<Fault> faults{};
     std::optional<Delivery> delivery{};
     std::vector<LeftOut> left_out{};  ///< The proxy does not accept them.
-    /// The applications whose container on the backend is not ready, but whose visitors are served.
+    /// The applications that fail a check on the backend, but whose visitors are served.
     std::vector<std::string> still_served{};
 };
 void visit_fields(StructFields& json, BackendReport& report);

@@ -34,6 +34,7 @@ struct RequestOutcomes {
     std::uint64_t failed = 0;
     std::uint64_t unanswered = 0;  ///< Timed out, abandoned by the client, or still waiting.
     bool is_sample = false;        ///< The proxy reports each failure, and few of the others.
+    std::uint64_t pages = 0;       ///< Those of `answered` that are neither redirects nor errors.
 };
 
 enum class ProbeStep : std::uint8_t { Connection, Handshake, Answer };

@@ -91,7 +91,7 @@ class Server:
         self.is_frozen = False
         self.thawed = threading.Event()
         self.requests: list[tuple[str, str]] = []
-        """Path and User-Agent."""
+        """Path and User-Agent, except of the balancer's own visits."""
         self.connections: set[socket.socket] = set()
         self._listener: _Listener | None = None
 
@@ -161,7 +161,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     def _answer(self) -> None:
         owner = self.server.owner
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        owner.requests.append((self.path, self.headers.get("User-Agent", "")))
+        if (agent := self.headers.get("User-Agent", "")) != "scrimplb-visit":
+            owner.requests.append((self.path, agent))
         if owner.is_frozen or self.path == "/hold":
             owner.thawed.wait()
         self.send_response(owner.status)

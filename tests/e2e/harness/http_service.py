@@ -26,6 +26,7 @@ class HttpService:
     def __init__(self, address):
         self.address = address
         self.port = 0
+        self.tls = None
         self.requests = []
         self._server = None
         self._thread = None
@@ -47,6 +48,8 @@ class HttpService:
         if self._server:
             return
         self._server = _Server((self.address, self.port), self)
+        if self.tls:
+            self._server.socket = self.tls.wrap_socket(self._server.socket, server_side=True)
         self.port = self._server.server_address[1]
         self._thread = threading.Thread(target=self._server.serve_forever, args=(0.02,),
                                         daemon=True)

@@ -1,0 +1,263 @@
+#include "admin/reach/visit_watch.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/ascii.h"
+#include "problems/site_kinds.h"
+
+namespace scrimp::admin {
+namespace {
+
+using service::Availability;
+
+constexpr int visit_burst = 20;
+/// Hung applications hold their visits for a minute, so many can be open at once.
+constexpr std::size_t running_visits_max = 64;
+/// A single failed visit may have met a restart.
+constexpr int visit_failures_min = 2;
+/// Just after a start, a backend cannot be asked yet whether it may be visited.
+constexpr int visit_misses_max = 5;
+constexpr Duration visit_retry_pause = std::chrono::seconds{2};
+constexpr Duration visit_page_lifetime = 2 * urgent_visit_interval;
+constexpr Duration evidence_interval = std::chrono::seconds{1};
+constexpr double remembered_responses = 8;
+/// If so many recent responses are mostly not pages, the backend is visited.
+constexpr double suspicious_responses = 3;
+/// A new client error is intended if visitors get so many pages in spite of it.
+constexpr std::uint64_t accepting_pages = 5;
+
+service::InstanceKey instance_of(const service::UpstreamStatus& status) {
+    return {status.application->name.folded(), status.endpoint};
+}
+
+bool is_visitable(const service::UpstreamStatus& status) {
+    return status.in_rotation && !is_planned_state(status.condition.state) &&
+           status.condition.state != Availability::Initial;
+}
+
+/// In a rush, checks time out while visitors are served. Any other change may be a crash.
+bool keeps_visitors(const service::Condition& condition) {
+    return condition.state == Availability::Unhealthy &&
+           condition.reason.starts_with(service::reason::timeout);
+}
+
+/// `before` is the site's last good status, and `before_on_port` that of the same port. Another
+/// port may have another kind of application, for which 404 is normal.
+bool is_worse_status(int status, std::optional<int> before, std::optional<int> before_on_port) {
+    if (!before || *before >= 500) return false;
+    if (status >= 500) return true;
+    if (status == 400 || status == 421) return status != *before;
+    return (status == 403 || status == 404 || status == 410) && before_on_port.value_or(400) < 400;
+}
+
+Problem status_problem(const std::string& application, const std::string& source,
+                       const VisitResult& result) {
+    const std::string cause =
+        fmt::format("Visitors of {} get status {} from {}.", result.url, result.status, source);
+    if (result.status >= 500)
+        return {&problems::app_errors, application, cause, "Check the application's log."};
+    return {&problems::page_broken, application, cause + " The page worked before.",
+            result.status == 400 || result.status == 421
+                ? "Check that the application accepts this domain, for example in Django's "
+                  "ALLOWED_HOSTS."
+                : "Check the application's log, and what its last update changed."};
+}
+
+}  // namespace
+
+Instant VisitWatch::Queue::next_at() const {
+    return due.empty() ? never : std::max(due.begin()->first, paid_until - (visit_burst * pause));
+}
+
+void VisitWatch::schedule(const service::InstanceKey& instance, Subject& subject, Instant at,
+                          bool is_urgent) {
+    for (Queue& each : queues_) each.due.erase({subject.due, instance});
+    subject.due = subject.is_wanted && !subject.is_running ? at : never;
+    if (subject.due != never) queues_[is_urgent ? 1 : 0].due.emplace(at, instance);
+}
+
+void VisitWatch::handle_condition(Subject& subject, const service::Condition& condition) {
+    subject.condition = condition;
+    subject.is_outdated = subject.is_running;
+    subject.visit_page_at = Instant::min();
+    if (keeps_visitors(condition)) return;
+    subject.visitor_page_at = Instant::min();
+    subject.responses = 0;
+}
+
+bool VisitWatch::was_alerted(const service::Application& application) const {
+    if (alerted_.empty()) return false;
+    const std::string prefix = fmt::format("site {}:", application.domains.front().text());
+    const auto next = alerted_.lower_bound(prefix);
+    return next != alerted_.end() && next->first.starts_with(prefix);
+}
+
+void VisitWatch::set_upstreams(Instant now, std::span<const service::UpstreamStatus> statuses) {
+    // An application has one status for each of its paths. One that is in rotation decides.
+    std::map<service::InstanceKey, const service::UpstreamStatus*> current;
+    for (const service::UpstreamStatus& each : statuses) {
+        if (!has_requests(each.shown())) continue;
+        const service::UpstreamStatus*& chosen = current[instance_of(each)];
+        if (chosen == nullptr || !is_visitable(*chosen)) chosen = &each;
+    }
+    std::erase_if(subjects_, [&](const auto& each) {
+        if (current.contains(each.first) || each.second.is_running) return false;
+        for (Queue& queue : queues_) queue.due.erase({each.second.due, each.first});
+        return true;
+    });
+    // After a start, all backends are new, and their visits must not delay urgent ones.
+    const bool are_few_new = current.size() <= subjects_.size() + visit_burst;
+    for (const auto& [instance, status] : current) {
+        Subject& subject = subjects_[instance];
+        subject.application = status->application->name.text();
+        subject.member_name = status->member_name;
+        const bool has_changed = subject.condition != status->condition;
+        if (has_changed) handle_condition(subject, status->condition);
+        if (std::exchange(subject.is_wanted, is_visitable(*status)) != subject.is_wanted ||
+            has_changed) {
+            schedule(instance, subject, now, are_few_new || was_alerted(status->shown()));
+            watch_evidence(now, subject);
+        }
+    }
+}
+
+void VisitWatch::handle_requests(Instant now, const service::InstanceKey& instance,
+                                 const service::RequestOutcomes& outcomes) {
+    const auto found = subjects_.find(instance);
+    const auto count = static_cast<double>(outcomes.answered + outcomes.failed);
+    if (found == subjects_.end() || count == 0) return;
+    Subject& subject = found->second;
+    subject.page_share =
+        ((subject.page_share * subject.responses) + static_cast<double>(outcomes.pages)) /
+        (subject.responses + count);
+    subject.responses = std::min(subject.responses + count, remembered_responses);
+    subject.pages_since_failure += outcomes.pages;
+    if (outcomes.pages > 0) {
+        subject.visitor_page_at = now;
+        watch_evidence(now, subject);
+    } else if (subject.page_share < 0.5 && subject.responses >= suspicious_responses) {
+        const Instant at = std::max(now, subject.visited_at + urgent_visit_interval);
+        if (at < subject.due) schedule(instance, subject, at, true);
+    }
+}
+
+std::optional<DueVisit> VisitWatch::next_visit(Instant now) {
+    Queue& queue = queues_[queues_[1].next_at() <= now ? 1 : 0];
+    if (running_ == running_visits_max || queue.next_at() > now) return std::nullopt;
+    queue.paid_until = std::max(queue.paid_until, now) + queue.pause;
+    service::InstanceKey instance = queue.due.extract(queue.due.begin()).value().second;
+    Subject& subject = subjects_.at(instance);
+    subject.due = never;
+    subject.is_running = true;
+    ++running_;
+    return DueVisit{std::move(instance), subject.member_name};
+}
+
+/// Also records a result that is not a failure in the baseline.
+Problem VisitWatch::failure_of(Instant now, const service::InstanceKey& instance,
+                               const Subject& subject, const VisitResult& result) {
+    using enum VisitResult::Kind;
+    const std::string& name = subject.application;
+    const std::string source = name + " on " + subject.member_name;
+    const std::array keys{"page " + result.url,
+                          fmt::format("page {} {}", result.url, instance.second.port)};
+    const auto status_of = [this](const std::string& key) {
+        const std::string* const status = baseline_.find(key);
+        return status == nullptr ? std::nullopt : ascii::parse_integer<int>(*status);
+    };
+    const std::optional<int> before = status_of(keys[0]);
+    const bool is_intended = result.status < 500 && subject.failures > 0 &&
+                             subject.pages_since_failure >= accepting_pages &&
+                             subject.page_share >= 0.5;
+    Problem problem;
+    if (result.kind == RedirectLoop) {
+        problem = {
+            &problems::page_broken, name,
+            fmt::format("Visitors of {} get an endless redirect from {}.", result.url, source),
+            "Check the application's base URL, and that it trusts the X-Forwarded-Proto "
+            "header."};
+    } else if (result.kind == Timeout && before) {
+        problem = {&problems::app_timeout, name,
+                   fmt::format("Visitors of {} get no response from {}.", result.url, source),
+                   "Check the application's log, and restart it if it hangs."};
+    } else if (result.kind == NoResponse && before) {
+        problem = {&problems::app_errors, name,
+                   fmt::format("Visitors of {} get an error, because {} sends no valid response.",
+                               result.url, source),
+                   "Check the application's log."};
+    } else if (!is_intended && is_worse_status(result.status, before, status_of(keys[1]))) {
+        problem = status_problem(name, source, result);
+    }
+    const bool is_normal = !problem && result.kind == Response && result.status != 429;
+    for (const std::string& key : keys)
+        baseline_.record(now, key, is_normal, std::to_string(result.status));
+    return problem;
+}
+
+void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance,
+                               const VisitResult& result) {
+    Subject& subject = subjects_.at(instance);
+    --running_;
+    subject.is_running = false;
+    if (std::exchange(subject.is_outdated, false)) return schedule(instance, subject, now, true);
+    subject.visited_at = now;
+    const bool is_known = result.kind != VisitResult::Kind::Unknown;
+    if (is_known) {
+        Problem problem = result.kind == VisitResult::Kind::Declined
+                              ? Problem()
+                              : failure_of(now, instance, subject, result);
+        if (subject.failures == 0) subject.pages_since_failure = 0;
+        subject.failures = problem ? std::min(subject.failures + 1, visit_failures_min) : 0;
+        if (subject.failures < visit_failures_min) problem = {};
+        if (problem != subject.problem) change_at_ = now;
+        subject.problem = std::move(problem);
+    }
+    subject.visit_page_at = result.status / 100 == 2 ? now : Instant::min();
+    watch_evidence(now, subject);
+    subject.misses = is_known ? 0 : std::min(subject.misses + 1, visit_misses_max);
+    const bool is_retry = is_known ? subject.failures == 1 : subject.misses < visit_misses_max;
+    const bool is_urgent =
+        is_retry || subject.failures > 0 || is_failing_state(subject.condition.state);
+    const Duration pause = is_retry    ? visit_retry_pause
+                           : is_urgent ? urgent_visit_interval
+                                       : visit_interval;
+    schedule(instance, subject, now + pause, is_urgent);
+}
+
+/// The evidence about a backend with a failing check changes when a page arrives or expires.
+void VisitWatch::watch_evidence(Instant now, const Subject& subject) {
+    const Instant until = std::max(subject.visitor_page_at + urgent_visit_interval,
+                                   subject.visit_page_at + visit_page_lifetime);
+    if (!is_failing_state(subject.condition.state) || until < now) return;
+    changes_until_ = std::max(changes_until_, until);
+    if (change_at_ == never) change_at_ = now;
+}
+
+bool VisitWatch::take_change(Instant now) {
+    if (now < change_at_) return false;
+    change_at_ = now <= changes_until_ ? now + evidence_interval : never;
+    return true;
+}
+
+Instant VisitWatch::next_deadline() const {
+    if (running_ == running_visits_max) return change_at_;
+    return std::min({change_at_, queues_[0].next_at(), queues_[1].next_at()});
+}
+
+VisitorEvidence VisitWatch::evidence(Instant now, const service::UpstreamStatus& status) const {
+    const auto found = subjects_.find(instance_of(status));
+    if (found == subjects_.end() || !is_visitable(status)) return {};
+    const Subject& subject = found->second;
+    const bool is_current = subject.condition == status.condition;
+    return {.visitors_get_pages = (is_current || keeps_visitors(status.condition)) &&
+                                  now < subject.visitor_page_at + urgent_visit_interval &&
+                                  subject.page_share >= 0.5,
+            .visit_gets_page = is_current && now < subject.visit_page_at + visit_page_lifetime,
+            .visit_problem = subject.problem};
+}
+
+}  // namespace scrimp::admin

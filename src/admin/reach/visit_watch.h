@@ -1,0 +1,103 @@
+// Collects what visitors get from each backend, and decides when the balancer visits one itself.
+//
+// A backend is visited when it enters the rotation, then every minute, and sooner if its health
+// check or its visitors fail. A status is a failure only if the site has responded better before
+// (baseline.h), so an API with 404 at "/" raises no alarm.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+
+#include "admin/judgement/facts.h"
+#include "admin/judgement/notifier.h"
+#include "admin/reach/baseline.h"
+#include "admin/reach/site_visit.h"
+#include "service/routing/outliers.h"
+
+namespace scrimp::admin {
+
+inline constexpr Duration visit_interval = std::chrono::minutes{1};
+/// The interval while something fails. A visitor's page also counts as evidence for this long.
+inline constexpr Duration urgent_visit_interval = std::chrono::seconds{10};
+
+struct DueVisit {
+    service::InstanceKey instance;
+    std::string member_name;
+};
+
+class VisitWatch {
+  public:
+    /// `baseline` must outlive this object. The sites of `alerted`, from the previous run, are
+    /// visited first, so that they are not reported as up without a visit.
+    explicit VisitWatch(Baseline& baseline, OpenAlerts alerted = {})
+        : baseline_(baseline), alerted_(std::move(alerted)) {}
+
+    void set_upstreams(Instant now, std::span<const service::UpstreamStatus> statuses);
+    void handle_requests(Instant now, const service::InstanceKey& instance,
+                         const service::RequestOutcomes& outcomes);
+    /// Each visit must be followed by a call of handle_result().
+    [[nodiscard]] std::optional<DueVisit> next_visit(Instant now);
+    void handle_result(Instant now, const service::InstanceKey& instance,
+                       const VisitResult& result);
+    /// Returns when to call next_visit() and take_change() again.
+    [[nodiscard]] Instant next_deadline() const;
+    /// Returns true if the evidence about a failing backend may have changed since the last call.
+    [[nodiscard]] bool take_change(Instant now);
+
+    [[nodiscard]] VisitorEvidence evidence(Instant now,
+                                           const service::UpstreamStatus& status) const;
+
+  private:
+    struct Subject {
+        std::string application{};
+        std::string member_name{};
+        service::Condition condition{};
+        bool is_wanted = false;
+        bool is_running = false;
+        bool is_outdated = false;  ///< The condition has changed during the running visit.
+        Instant due = never;
+        Instant visited_at = Instant::min();
+        Instant visit_page_at = Instant::min();
+        Instant visitor_page_at = Instant::min();
+        double page_share = 0;  ///< Among the latest `responses`.
+        double responses = 0;
+        std::uint64_t pages_since_failure = 0;
+        int failures = 0;
+        int misses = 0;  ///< Visits in a row that could not be made.
+        Problem problem{};
+    };
+    /// The visits that wait, and the earliest time for the next one.
+    struct Queue {
+        Duration pause;
+        std::set<std::pair<Instant, service::InstanceKey>> due{};
+        Instant paid_until = Instant::min() + std::chrono::hours{1};
+
+        [[nodiscard]] Instant next_at() const;
+    };
+
+    void schedule(const service::InstanceKey& instance, Subject& subject, Instant at,
+                  bool is_urgent);
+    static void handle_condition(Subject& subject, const service::Condition& condition);
+    [[nodiscard]] Problem failure_of(Instant now, const service::InstanceKey& instance,
+                                     const Subject& subject, const VisitResult& result);
+    void watch_evidence(Instant now, const Subject& subject);
+
+    [[nodiscard]] bool was_alerted(const service::Application& application) const;
+
+    Baseline& baseline_;
+    OpenAlerts alerted_;
+    std::map<service::InstanceKey, Subject> subjects_;
+    /// The routine and the urgent visits. The pauses limit the CPU time with many sites.
+    std::array<Queue, 2> queues_{Queue{std::chrono::seconds{3}},
+                                 Queue{std::chrono::milliseconds{200}}};
+    std::size_t running_ = 0;
+    Instant change_at_ = never;
+    Instant changes_until_ = Instant::min();
+};
+
+}  // namespace scrimp::admin

@@ -1,0 +1,87 @@
+#include "app/monitor/visit_driver.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/strings.h"
+#include "service/files/health_checks.h"
+#include "text/json_fields.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* visit_topic = "visit";
+
+}  // namespace
+
+VisitDriver::VisitDriver(Parts parts)
+    : parts_(std::move(parts)),
+      watch_(parts_.baseline, parts_.alerted),
+      timer_(parts_.loop, [this](Instant now) { run_due(now); }) {
+    parts_.routes.add_upstreams_listener([this](const auto& statuses) {
+        watch_.set_upstreams(runtime::now(), statuses);
+        arm_timer();
+    });
+    parts_.routes.touch_upstreams();
+}
+
+void VisitDriver::handle_requests(const service::InstanceKey& instance,
+                                  const service::RequestOutcomes& outcomes) {
+    watch_.handle_requests(runtime::now(), instance, outcomes);
+    arm_timer();
+}
+
+void VisitDriver::arm_timer() {
+    const Instant next = watch_.next_deadline();
+    if (std::exchange(armed_at_, next) != next) timer_.arm(next);
+}
+
+void VisitDriver::run_due(Instant now) {
+    armed_at_ = never;
+    while (const auto due = watch_.next_visit(now)) ask_backend(*due);
+    if (watch_.take_change(now)) parts_.evidence_changed();
+    arm_timer();
+}
+
+void VisitDriver::ask_backend(const admin::DueVisit& due) {
+    const auto visit =
+        admin::SiteVisit::begin(parts_.routes.registry().table(), due.instance, parts_.web);
+    if (!visit) return finish(due.instance, {admin::VisitResult::Kind::Declined});
+    const auto start = [this, instance = due.instance, begun = *visit](const Json* body) {
+        if (body == nullptr) return finish(instance, {});
+        if (value_at(*body, "allowed") == true) return request(instance, begun);
+        finish(instance, {admin::VisitResult::Kind::Declined});
+    };
+    parts_.calls.call(due.member_name, visit_topic, {{"application", due.instance.first}}, start);
+}
+
+void VisitDriver::request(const service::InstanceKey& instance, const admin::SiteVisit& visit) {
+    const auto done = [this, instance, next = visit](const service::CheckOutcome& outcome) mutable {
+        const auto ended = runs_.extract(instance);  // It owns this function.
+        const std::optional<admin::VisitResult> result = next.handle_outcome(outcome);
+        result ? finish(instance, *result) : request(instance, next);
+    };
+    service::Check check = visit.request();
+    check.port = instance.second.port;
+    runs_.try_emplace(instance, parts_.loop, check, instance.second, done);
+}
+
+void VisitDriver::finish(const service::InstanceKey& instance, const admin::VisitResult& result) {
+    watch_.handle_result(runtime::now(), instance, result);
+    parts_.baseline_changed();
+    arm_timer();
+}
+
+void permit_visits(runtime::PeerCalls& calls, const LiveConfig& live) {
+    calls.serve(visit_topic, [&live](const std::string&, const Json& body,
+                                     const runtime::PeerCalls::Reply& reply) {
+        const std::string name = string_at(body, "application");
+        const auto is_unchecked = [&](const service::Application& each) {
+            return equal_but_for_case(each.name.text(), name) &&
+                   service::check_of(live.config().checks, each) == nullptr;
+        };
+        reply({{"allowed", std::ranges::none_of(live.config().applications, is_unchecked)}});
+    });
+}
+
+}  // namespace scrimp::app
