@@ -15,6 +15,7 @@ from harness.authority import Authority
 from harness.booted import BootedCase, BootedMachine
 from harness.fleet import VISITOR
 from harness.mail_server import MailServer
+from harness.pages import command_of, commands_of, files_of, section_of
 from harness.problems import wait_codes, wait_only
 from harness.process import ROOT
 from harness.receiver import Receiver
@@ -109,7 +110,10 @@ class Verdicts(BootedCase):
         wait_codes(lambda: status_of(self.lb), seconds=PATIENCE)
 
     def break_applications(self):
-        """No visitor comes, so only the balancer's own visits can notice the updates."""
+        """No visitor comes, so only the balancer's own visits can notice the updates. They go on
+        after a crash that is too short for the backend to notice."""
+        self.lb.run("systemctl kill --signal=KILL scrimplb; systemctl restart scrimplb")
+        wait_codes(lambda: status_of(self.lb), seconds=PATIENCE)
         for case in BREAKAGES:
             respond(self.b1, PORTS[case.name], case.pages)
         broken = {case.domain for case in BREAKAGES}
@@ -132,6 +136,10 @@ class Verdicts(BootedCase):
         down = {alert["subject"] for alert in self.world.alerts()}
         self.lb.run("systemctl restart scrimplb")
         holds_for(lambda: len(self.world.alerts()) == len(down), 25, "no alert is repeated")
+        stop_visits = command_of("troubleshooting.md", "scrimplb set SITE health-check")
+        self.b1.run(stop_visits.replace("SITE", "empty.scrimp.test"))
+        wait_until(lambda: "empty.scrimp.test" not in troubled(self.lb), PATIENCE,
+                   "the site is no longer judged by visits", every=1)
         self.lb.run("systemctl stop scrimplb")
         for case in BREAKAGES:
             respond(self.b1, PORTS[case.name], PAGE)
@@ -173,8 +181,9 @@ class Recipes(BootedCase):
         return tls
 
     def test_the_recipes_for_telegram_and_email_deliver_a_message(self):
-        page = pathlib.Path(ROOT, "docs/operations.md").read_text().split("### Telegram")[1]
-        telegram, script, mail = re.findall(r"(?s)```\w*\n(.*?)```", page)[:3]
+        telegram, = commands_of("operations.md", "Telegram")
+        script, = files_of(section_of("operations.md", "Email"), "sh")
+        mail = "\n".join(commands_of("operations.md", "Email"))
         lb = self.boot_balancer(self.packages)
         tls = self.stand_in(lb, "api.telegram.org", "smtp.example.com")
         self.assertIn("was not delivered", lb.run(telegram))

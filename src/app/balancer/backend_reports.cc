@@ -32,6 +32,7 @@ BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliv
     calls.serve(service::refusals_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     if (!routes_.registry().knows(from)) return;
+                    asked_(from);
                     service::BackendReport report = refusals_of(from);
                     if (const auto request = read_struct<service::ReportRequest>(body)) {
                         add_delivery(from, *request, report);

@@ -2,6 +2,7 @@
 // rotation_report.h).
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,10 @@ class BackendReports {
                    bool holds_requests);
 
     void set_evidence(admin::EvidenceSource evidence) { evidence_ = std::move(evidence); }
+    /// The listener is called whenever a backend asks for its report.
+    void set_asked(std::function<void(const std::string& member)> listener) {
+        asked_ = std::move(listener);
+    }
     /// Call when the balancer's registry or rollout has changed.
     void handle_moved() { responder_.handle_table(); }
 
@@ -42,6 +47,7 @@ class BackendReports {
     std::optional<Network> tunnel_;
     bool holds_requests_;
     admin::EvidenceSource evidence_ = [](const auto&) { return admin::VisitorEvidence(); };
+    std::function<void(const std::string&)> asked_ = [](const auto&) {};
     service::Turns turns_;
     std::vector<admin::FaultRow> faults_;  ///< As backends were told.
     admin::StillServed still_served_;      ///< Likewise.

@@ -97,6 +97,7 @@ void RunningNode::start_visits() {
                            [this] { balancing_.reach->store_baseline(); }, changed});
     VisitDriver* const visits = balancing_.visits.get();
     balancer()->listeners().requests = std::bind_front(&VisitDriver::handle_requests, visits);
+    balancing_.reports->set_asked(std::bind_front(&VisitDriver::handle_asked, visits));
     balancing_.reports->set_evidence(std::bind_front(&VisitDriver::evidence, visits));
 }
 

@@ -31,6 +31,20 @@ void VisitDriver::handle_requests(const service::InstanceKey& instance,
     arm_timer();
 }
 
+void VisitDriver::handle_asked(const std::string& member) {
+    if (!askers_.insert(member).second) return;
+    std::erase_if(
+        askers_, [this](const std::string& each) { return !parts_.routes.registry().knows(each); });
+}
+
+/// The answer is stored, because a backend does not ask again after a quick restart of this node.
+bool VisitDriver::understands_calls(const std::string& member) {
+    const std::string key = "backend " + member;
+    parts_.baseline.record(runtime::now(), key,
+                           member == parts_.calls.self() || askers_.contains(member));
+    return parts_.baseline.find(key) != nullptr;
+}
+
 void VisitDriver::arm_timer() {
     const Instant next = watch_.next_deadline();
     if (std::exchange(armed_at_, next) != next) timer_.arm(next);
@@ -47,6 +61,7 @@ void VisitDriver::ask_backend(const admin::DueVisit& due) {
     const auto visit =
         admin::SiteVisit::begin(parts_.routes.registry().table(), due.instance, parts_.web);
     if (!visit) return finish(due.instance, {admin::VisitResult::Kind::Declined});
+    if (!understands_calls(due.member_name)) return finish(due.instance, {});
     const auto start = [this, instance = due.instance, begun = *visit](const Json* body) {
         if (body == nullptr) return finish(instance, {});
         if (value_at(*body, "allowed") == true) return request(instance, begun);

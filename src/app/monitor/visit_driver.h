@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 
 #include <boost/asio/io_context.hpp>
 
@@ -35,12 +36,15 @@ class VisitDriver {
 
     void handle_requests(const service::InstanceKey& instance,
                          const service::RequestOutcomes& outcomes);
+    /// Call when a backend has asked for its report, which the Go program never does.
+    void handle_asked(const std::string& member);
     [[nodiscard]] admin::VisitorEvidence evidence(const service::UpstreamStatus& status) const {
         return watch_.evidence(runtime::now(), status);
     }
 
   private:
     void run_due(Instant now);
+    [[nodiscard]] bool understands_calls(const std::string& member);
     void ask_backend(const admin::DueVisit& due);
     void request(const service::InstanceKey& instance, const admin::SiteVisit& visit);
     void finish(const service::InstanceKey& instance, const admin::VisitResult& result);
@@ -49,6 +53,7 @@ class VisitDriver {
     Parts parts_;
     admin::VisitWatch watch_;
     std::map<service::InstanceKey, runtime::CheckRun> runs_;
+    std::set<std::string> askers_;
     Instant armed_at_ = never;
     runtime::DeadlineTimer timer_;
 };
