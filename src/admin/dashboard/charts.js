@@ -1,6 +1,8 @@
 // Draws the requests, errors and latency of the chosen period, with outages and deployments marked.
 
 const CHART_BARS_MAX = 168;
+/** With fewer bars, they do not get any wider. */
+const CHART_BARS_TO_FILL = 12;
 const CHART_BAR_HOURS = [1, 6];
 const SITE_EVENTS_SHOWN = 5;
 const HOUR_MS = 3_600_000;
@@ -58,13 +60,13 @@ function requestCharts({ from, hours, events: all }) {
     const about = total.isEstimated ? "about " : "";
     const key = (kind, words) => h("span", h(`i.${kind}`), words);
     return h("figure",
-        chart(frame, "Requests", `${about}${compact.format(total.requests)}, ${byteSize(total.bytes)} sent`,
+        chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)`,
             { requests: "plain" }),
         chart(frame, "Errors", `${compact.format(total["5xx"])} 5xx, ${about}${compact.format(total["4xx"])} 4xx`,
             { "5xx": "bad", "4xx": "idle" }),
         chart(frame, "Latency", `mean ${about}${total.ms} ms`, { ms: "plain" }),
-        h("p.axis", (count > 1 ? [0, count / 2] : [0]).map((i) => h("span", dayAndTime.format(frame.start + i * frame.step))),
-            h("span", "now")),
+        h("p.axis", h("span", dayAndTime.format(frame.start)),
+            h("span", count > 1 && dayAndTime.format(frame.start + count / 2 * frame.step)), h("span", "now")),
         h("figcaption", h("span", `${counted(size, "hour")} per bar`), key("bad", "5xx"), key("idle", "4xx"),
             key("outage", "outage"), key("deployment", "deployment"), key("unknown", "unknown"),
             total.isEstimated && key("plain.estimated", "estimated from a sample")));
@@ -74,6 +76,7 @@ function requestCharts({ from, hours, events: all }) {
 function chart({ bars, start, step, marked }, title, summary, series) {
     const names = Object.keys(series);
     const peak = Math.max(...bars.map((each) => names.reduce((sum, name) => sum + each[name], 0)));
+    const width = 0.8 * Math.min(1, bars.length / CHART_BARS_TO_FILL);
     const drawBar = (figures, x) => {
         const words = names.map((name) => `${figures[name].toLocaleString("en")} ${name}`).join(", ");
         let y = 1;
@@ -83,7 +86,7 @@ function chart({ bars, start, step, marked }, title, summary, series) {
             names.filter((name) => figures[name] > 0).map((name) => {
                 const height = Math.max(0.02, figures[name] / peak);
                 y -= height;
-                return h(`rect.${series[name]}`, { x: x + 0.1, y, width: 0.8, height });
+                return h(`rect.${series[name]}`, { x: x + (1 - width) / 2, y, width, height });
             }));
     };
     const position = (at) => Math.max(0, (Date.parse(at) - start) / step);
