@@ -149,7 +149,7 @@ std::optional<VisitResult> SiteVisit::follow(const service::CheckOutcome& outcom
             cookies_[key] = cookie;
         }
     }
-    const VisitResult last{VisitResult::Kind::Response, status, first_url_};
+    VisitResult last{VisitResult::Kind::Response, status, first_url_};
     if (!location) return last;
     if (location->starts_with('/') && !location->starts_with("//") &&
         !location->starts_with(stripped_prefix()))
