@@ -22,6 +22,8 @@ REQUIRED_KINDS = ("folder", "guard in a folder", "twin", "guard with a twin", "o
                   "mistyped site", "two commands", "full disk", "restart of both balancers",
                   "broken nginx")
 """Every other step prefers those of these kinds that the day has not drawn yet."""
+BALANCER_OFF_STEPS_MAX = 5
+"""No change succeeds while a balancer is off, so a longer outage would test little."""
 
 
 class Day:
@@ -30,7 +32,9 @@ class Day:
         self._random = random.Random(seed)
         self._folder = case.directory
         keys = [key for key in option_keys() if key not in GUARDS]
-        self._keys = itertools.cycle(self._random.sample(keys, len(keys)))
+        # The order has its own generator, so that a new option does not change a seed's steps.
+        self._keys = itertools.cycle(random.Random(seed).sample(keys, len(keys)))
+        self._steps_without_balancer = 0
         self._world = World(case)
         self._model, self._verbs = self._world.model, self._world.verbs
         self.terminal = self._world.terminal
@@ -45,6 +49,10 @@ class Day:
                    if each[0] in REQUIRED_KINDS and not self.kinds[each[0]]]
         if overdue and self.terminal.step % 2 == 0:
             possible = overdue
+        off = [each for each in self._world.balancers if each.name in self._model.off]
+        self._steps_without_balancer = self._steps_without_balancer + 1 if off else 0
+        if self._steps_without_balancer > BALANCER_OFF_STEPS_MAX:
+            possible = [("start", 1, [functools.partial(self._world.outages.switch_on, off[0])])]
         kind, _, steps = self._random.choices(possible, [each[1] for each in possible])[0]
         self.kinds[kind] += 1
         self._spells_oddly = kind == "odd spelling"
