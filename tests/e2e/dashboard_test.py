@@ -160,7 +160,7 @@ class Dashboard(ClusterCase):
             "window.scrollTo(0, 40); return window.scrollY")
         b2.kill()
         self.see("1 machine offline", "h1")
-        self.see("Backend b2 went offline", "#events")
+        self.see("The backend b2 is offline", "#events")
         self.assertEqual(self.browser.run(
             "return [document.activeElement.known, document.activeElement.value, window.scrollY]"),
             [True, "member", before])

@@ -51,7 +51,7 @@ class Commands(SiteCase):
         self.assertIn("2 of 2", self.carry_out(
             command_of("security.md", "scrimplb keyring status").removesuffix(" NEW"), balancer))
         self.assertIn("member joined", self.carry_out(
-            command_of("migration.md", "scrimplb events"), balancer))
+            command_of("migration.md", "scrimplb logs"), balancer))
         self.carry_out(command_of("troubleshooting.md", "scrimplb debug"), balancer)
         archive, = balancer.root.path.glob("*.tar.gz")
         with tarfile.open(archive) as files:

@@ -93,7 +93,7 @@ class Nginx(Story):
         self.point(HERE)
         for verb in ("status", f"explain {SITE}", "apps"):
             self.wait_for(f"the A record of {SITE}, {HERE}, does not accept connections on port 80",
-                          lambda: self.type(balancer, f"scrimplb {verb}"))
+                          lambda: " ".join(self.type(balancer, f"scrimplb {verb}").split()))
         self.assertIn("next try in", self.status_of(balancer))
         self.assertIn("A wildcard cannot be validated",
                       self.type(balancer, "scrimplb serve '*.any.scrimp.test' 8080"))

@@ -262,6 +262,16 @@ class ConcurrencyLimit(IsolationCase):
         self.wait_shop()
         self.assert_a_burst_waits()
 
+    @unittest.skipUnless(ENGINE == "nginx", "only nginx's log shows who sent an error")
+    def test_status_blames_the_limit_for_its_rejections(self):
+        self.serve(**{"concurrency-limit": 4})
+        self.fill(4)
+        with ThreadPoolExecutor(20) as threads:
+            late = threads.map(lambda _: self.cluster.get(SHOP, seconds=40).status, range(20))
+            self.assertEqual(set(late), {503})
+        wait_until(lambda: "concurrency-limit 8" in self.status(), 30, "status names the limit")
+        self.assertNotIn("application's log", self.status())
+
     def test_it_applies_to_all_backends_and_paths_together(self):
         self.serve(2, **{"concurrency-limit": 4, "path-options": [{"path": "/a", "hsts": False}]})
         wait_until(lambda: time.localtime()[4:6] < (59, 40), 30, "nginx's hour is not ending")

@@ -8,6 +8,7 @@ import unittest
 from harness.case import WEB, ClusterCase
 from harness.cluster import Cluster
 from harness.node import application, scrimplb
+from harness.request_case import ENGINE
 from harness.socket_client import ask
 from harness.wait import wait_until
 
@@ -69,8 +70,11 @@ class Served(ClusterCase):
         self.assertEqual(sum(told["history"]["requests"]), total)
         self.assertEqual(sum(told["history"]["errors"]), errors)
         by_backend = {name: each["total"] for name, each in self.upstreams().items()}
-        self.assertEqual(by_backend, dict(answered))
-        self.assertEqual(sum(each["errors"] for each in self.upstreams().values()), errors)
+        # nginx has first tried the failing page on the other backend.
+        retried = {"one", "two"} - {answers[-1].backend} if ENGINE == "nginx" else set()
+        self.assertEqual(by_backend, dict(answered + collections.Counter(retried)))
+        self.assertEqual(sum(each["errors"] for each in self.upstreams().values()),
+                         errors + len(retried))
 
         status = scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout
         self.assertRegex(status,

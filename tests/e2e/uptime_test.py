@@ -65,7 +65,7 @@ class Events(UptimeCase):
         before = self.total()["up_seconds"]
         wait_until(lambda: self.total()["up_seconds"] > before + 3, PATIENCE, "it is up again", 0.2)
         self.lb.proxy.stop()
-        self.lb.wait_says(["status", f"HTTPS://{WEB.upper()}/cart"], DEGRADED, "ago), for")
+        self.lb.wait_says(["status", f"HTTPS://{WEB.upper()}/cart"], DEGRADED, "down since")
         wait_until(lambda: "proxy-not-running" in self.stored_text(), PATIENCE, "it is stored")
         self.lb.node.kill()
         self.lb.start_proxy()

@@ -256,7 +256,7 @@ class Scrimp(Node):
                 text = target.read()
         except FileNotFoundError:
             return {}
-        found = re.findall(r"^\s*upstream\s+scrimp_([^\s+]+)\s*\{(.*?)\}", text, re.M | re.S)
+        found = re.findall(r"^\s*upstream\s+scrimp_([^\s+]+)\+*\s*\{(.*?)\}", text, re.M | re.S)
         return {name: sorted(re.findall(r"^\s*server\s+(?!\S+ backup)([^\s;]+)", body, re.M))
                 for name, body in found}
 
