@@ -91,7 +91,8 @@ ContainerFile read_container_file(const std::string& path) {
     return parse_container_file(parse_json(text).value_or(Json()));
 }
 
-Result<void> write_container_file(const std::string& path, const ContainerFile& file) {
+Result<void> write_container_file(const std::string& path, const ContainerFile& file,
+                                  bool is_forced) {
     Json contents = struct_json(file, {{"containers", Json::array()}});
     for (const ContainerEntry& entry : file.containers) {
         Json each = struct_json(entry);
@@ -102,7 +103,7 @@ Result<void> write_container_file(const std::string& path, const ContainerFile& 
         contents["containers"].push_back(std::move(each));
     }
     const std::string text = contents.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
-    if (runtime::read_file(path, text.size()).value_or("") == text) return {};
+    if (!is_forced && runtime::read_file(path, text.size()).value_or("") == text) return {};
     const auto daemon = geteuid() == 0 ? runtime::user_named(packaged::user) : std::nullopt;
     return runtime::replace_file(
         path, text, {.mode = 0640, .group = daemon ? std::optional(daemon->group) : std::nullopt});

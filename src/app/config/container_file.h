@@ -65,8 +65,10 @@ void withdraw_unconfirmed(ContainerFile& file);
 [[nodiscard]] ContainerFile parse_container_file(const Json& contents);
 /// Empty if there is no such file.
 [[nodiscard]] ContainerFile read_container_file(const std::string& path);
-/// Only its owner and the daemon may read it. A file that has this text is left alone.
-[[nodiscard]] Result<void> write_container_file(const std::string& path, const ContainerFile& file);
+/// Only its owner and the daemon may read it. A file that has this text is left alone, unless
+/// `is_forced`.
+[[nodiscard]] Result<void> write_container_file(const std::string& path, const ContainerFile& file,
+                                                bool is_forced = false);
 
 /// What a node shows of a container.
 struct ContainerStatus {

@@ -221,7 +221,9 @@ class ContainerWatcher {
         }
         file.boot = boot;
         file.fault = fault.empty() ? "" : fault + "; containers are served as they were last seen";
-        const Result<void> written = write_container_file(path, file);
+        // The image starts the node once the file has been replaced, even by the same text.
+        const Result<void> written = write_container_file(path, file, !has_saved_);
+        has_saved_ = has_saved_ || written.has_value();
         if (!written) refresh_at_ = runtime::now() + 1s;
         const std::string failure = written ? "" : written.error().message;
         if (std::exchange(save_fault_, failure) != failure && !written)
@@ -262,6 +264,7 @@ class ContainerWatcher {
     AddressChooser addresses_;
     Instant refresh_at_{};  ///< Files and addresses change without an event.
     std::string save_fault_;
+    bool has_saved_ = false;
 };
 
 }  // namespace
