@@ -51,6 +51,12 @@ class Image(unittest.TestCase):
         self.assertEqual(self.config["rootfs"]["diff_ids"],
                          ["sha256:" + hashlib.sha256(self.layer).hexdigest()])
 
+    def test_containerd_gets_the_name_that_docker_looks_for(self):
+        tag, = json.loads(self.files["manifest.json"])[0]["RepoTags"]
+        manifest, = json.loads(self.files["index.json"])["manifests"]
+        self.assertEqual(manifest["annotations"]["io.containerd.image.name"],
+                         f"docker.io/library/{tag}")
+
     def test_the_daemon_loads_no_library_of_cpp(self):
         """The linker falls back on libfmt.so for what src/text/format_library.cc lacks."""
         self.assertNotRegex(subprocess.check_output(["ldd", SCRIMPLB], text=True),
