@@ -12,6 +12,7 @@
 #include "app/setup/address.h"
 #include "app/setup/command_options.h"
 #include "base/strings.h"
+#include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
 #include "service/application/local.h"
 #include "service/application/options.h"
@@ -43,6 +44,10 @@ Result<void> check_local_path(const service::Application& application, const Con
         return fail(lack->reason);
     const bool is_folder = !application.options->folder.empty();
     std::error_code ignored;
+    if (is_folder && runtime::own_container().exists && !std::filesystem::exists(path, ignored)) {
+        return fail("there is no folder " + path + " in this container. Add `- " + path + ":" +
+                    path + ":ro` to `volumes` in the Compose file, and run `docker compose up -d`");
+    }
     if (is_folder && !std::filesystem::is_directory(path, ignored))
         return fail("there is no folder " + path + ": name the one that has index.html");
     if (!is_folder && !std::filesystem::is_socket(path, ignored))

@@ -3,9 +3,11 @@
 #include <unistd.h>
 
 #include <utility>
+#include <variant>
 
 #include "app/setup/balancer_queries.h"
 #include "app/setup/site_driver.h"
+#include "app/setup/target_check.h"
 #include "plan/sites/overruled.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/proxy_ports.h"
@@ -68,6 +70,13 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
                                   {web.http_port, web.https_port, request.listen_port});
         !apart)
         return tl::unexpected(apart.error());
+    const auto* const target =
+        request.target ? std::get_if<plan::PortTarget>(&*request.target) : nullptr;
+    if (target != nullptr && !command.force) {
+        const auto is_usable =
+            check_not_container_name(target->host, target->port, request.site.domains.front());
+        if (!is_usable) return tl::unexpected(is_usable.error());
+    }
     auto domains = ask_about_domains(request, node, command);
     if (!domains) return tl::unexpected(domains.error());
     Result<plan::ServePlan> plan = plan::plan_serve(

@@ -19,6 +19,7 @@
 #include "app/setup/listener.h"
 #include "app/setup/request.h"
 #include "app/setup/site_switch.h"
+#include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/loop/socket_address.h"
 #include "service/application/local.h"
@@ -200,6 +201,20 @@ Result<void> check_planned_target(const plan::TargetSwitch& change, const LocalN
     if (const auto reachable = check_from_balancers(change, node); !reachable)
         return fail(reachable.error().message + ". Allow that port in the firewall");
     return {};
+}
+
+Result<void> check_not_container_name(const std::string& host, std::uint16_t port,
+                                      const std::string& domain) {
+    const runtime::OwnContainer& container = runtime::own_container();
+    if (!container.exists || container.has_own_network || host.empty() ||
+        host.find('.') != std::string::npos || resolve_target_host(host))
+        return {};
+    return fail(fmt::format(
+        "the name {} does not resolve to an address. If it is a container, add this line to its "
+        "service, and run `docker compose up -d` in its folder:\n"
+        "  labels: [scrimplb.domains={}, scrimplb.port={}]\n"
+        "If it is a device that is switched off, add --force",
+        host, domain, port));
 }
 
 }  // namespace scrimp::app

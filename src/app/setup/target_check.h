@@ -1,6 +1,9 @@
 // Checks the new target of a site before `set` or `serve` switches to it.
 #pragma once
 
+#include <cstdint>
+#include <string>
+
 #include "app/setup/command_options.h"
 #include "app/setup/local_node.h"
 #include "base/result.h"
@@ -19,5 +22,10 @@ namespace scrimp::app {
 [[nodiscard]] Result<void> check_planned_target(const plan::TargetSwitch& change,
                                                 const LocalNode& node,
                                                 const CommandOptions& command);
+
+/// Rejects a target such as `web:80` if the image runs in the host's network, where the names of
+/// containers never resolve.
+[[nodiscard]] Result<void> check_not_container_name(const std::string& host, std::uint16_t port,
+                                                    const std::string& domain);
 
 }  // namespace scrimp::app
