@@ -12,7 +12,7 @@ services:
       - sockets:/run/scrimplb
       - state:/var/lib/scrimplb
     stop_grace_period: 40s  # It drains first.
-    restart: unless-stopped
+    restart: always
 
   containers:
     image: scrimplb:0.5.0
@@ -26,7 +26,7 @@ services:
       - config:/etc/scrimplb
       - sockets:/run/scrimplb
       - ${ENGINE_SOCKET:-/run/docker.sock}:/run/engine.sock
-    restart: unless-stopped
+    restart: always
 
 volumes:
   config:

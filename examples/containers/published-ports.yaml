@@ -16,7 +16,7 @@ services:
     security_opt: [no-new-privileges]
     logging: {driver: json-file, options: {max-size: 10m}}
     stop_grace_period: 1m
-    restart: unless-stopped
+    restart: always  # Podman starts no other containers at boot.
 
 volumes:
   data:

@@ -54,6 +54,7 @@ class Short(ComposeCase):
         self.check_privileges(vps)
         self.check_crashes(vps)
         self.check_dashboard(vps)
+        self.check_first_guesses(vps)
         self.check_recreation(vps)
 
     def check_privileges(self, vps):
@@ -78,6 +79,7 @@ class Short(ComposeCase):
         vps.compose(re.search("`(docker compose .*?)`", status)[1])
         vps.wait_healthy()
         self.wait_served(vps, "wiki")
+        self.assertNotIn("has not listed its containers", vps.logs())
 
     def check_dashboard(self, vps):
         self.assertNotIn(":9990", run(*vps.machine.enter_network, "ss", "-ltn"))
@@ -86,6 +88,14 @@ class Short(ComposeCase):
         _, token = map(vps.compose, commands_of("docker.md", "Open the dashboard"))
         run(*vps.machine.enter_network, "curl", "--fail", "--noproxy", "*",
             "--oauth2-bearer", token, "http://127.0.0.1:9990/v1/status")
+
+    def check_first_guesses(self, vps):
+        for target, advice in (("web:80", "[scrimplb.domains=new.example.com, scrimplb.port=80]"),
+                               ("/srv/www", "`- /srv/www:/srv/www:ro` to `volumes`")):
+            rejected = vps.try_run(f"scrimplb serve new.example.com {target}")
+            self.assertEqual(rejected.returncode, 1)
+            self.assertIn(advice, " ".join(rejected.stdout.split()))
+        self.assertNotIn("new.example.com", vps.run("scrimplb apps"))
 
     def check_recreation(self, vps):
         def identity():
@@ -114,7 +124,7 @@ class Short(ComposeCase):
 
 class Long(ComposeCase):
     def test_a_home_joins_through_the_tunnel(self):
-        _, invite, join = commands_of("docker.md", "Add a backend")
+        _, invite, select, _ = commands_of("docker.md", "Add a backend")
         vps = ComposeHost(self, "vps", VPS, "compose.yaml")
         vps.configure(command="balancer --tunnel")
         vps.compose(UP)
@@ -122,7 +132,7 @@ class Long(ComposeCase):
         vps.override(*files_of(section_of("docker.md", "Add a backend"), "yaml"))
         vps.compose(UP)
         invitation = vps.compose(invite)
-        home = self.add_home(join.split()[4])
+        home = self.add_home(re.search(r"COMPOSE_FILE=(\S+)", select)[1])
         home.engine.run("photos", labels("photos"))
         home.compose(UP)
         home.wait(lambda: "an invitation is needed" in home.health().stdout, "the reason is shown")
