@@ -253,7 +253,7 @@ class ConcurrencyLimit(IsolationCase):
         self.cluster.wait_quiet(0.5)
         self.assert_a_burst_waits()
 
-    @unittest.skipUnless(ENGINE == "nginx", "only nginx has workers that share counters")
+    @unittest.skipUnless(ENGINE == "nginx", "these mechanisms exist only in nginx")
     def test_the_requests_of_a_killed_worker_no_longer_count(self):
         self.serve(**{"concurrency-limit": 4})
         self.fill(4)
@@ -262,7 +262,7 @@ class ConcurrencyLimit(IsolationCase):
         self.wait_shop()
         self.assert_a_burst_waits()
 
-    @unittest.skipUnless(ENGINE == "nginx", "only nginx's log shows who sent an error")
+    @unittest.skipUnless(ENGINE == "nginx", "these mechanisms exist only in nginx")
     def test_status_blames_the_limit_for_its_rejections(self):
         self.serve(**{"concurrency-limit": 4})
         self.fill(4)
