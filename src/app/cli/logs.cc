@@ -23,7 +23,7 @@ namespace {
 constexpr const char* events_footer =
     "The node keeps its recent events until it restarts. With --since TIME, a balancer also\n"
     "shows outages, deployments and access changes of up to 30 days ago.\n"
-    "`scrimplb logs` and --format json include the other lines of the node's log.\n"
+    "`scrimplb logs` and --format json show the last 500 log lines of level info or higher.\n"
     "Example:\n"
     "  scrimplb events --since 10m\n";
 
