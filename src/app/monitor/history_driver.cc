@@ -19,6 +19,8 @@ constexpr Duration sample_interval = std::chrono::seconds{2};
 constexpr Duration sample_interval_per_site = std::chrono::milliseconds{20};
 /// After a change, the next sample follows this many times sooner.
 constexpr int sample_speedup = 4;
+/// While no site is down, each site adds this much more. A change still ends the wait.
+constexpr Duration quiet_interval_per_site = std::chrono::milliseconds{100};
 constexpr Duration sample_delay_max = std::chrono::seconds{10};
 constexpr Duration history_store_interval = std::chrono::minutes{15};
 /// An event is stored sooner, because a power cut may follow it.
@@ -35,6 +37,7 @@ HistoryDriver::HistoryDriver(boost::asio::io_context& loop, const AdminSources& 
       views_(sources),
       files_(files),
       interval_(sample_interval),
+      pause_(sample_interval),
       sampled_at_(runtime::now()),
       store_at_(sampled_at_ + history_store_interval),
       timer_(loop, [this](Instant now) { sample(now); }) {
@@ -54,15 +57,17 @@ void HistoryDriver::sample(Instant now) {
     const admin::StatusView status = views_.status();
     const std::vector<admin::Site>& sites = status.judged.sites;
     for (const admin::SiteEvent& each :
-         recorder_.sample({now, status.now}, interval_ + sample_delay_max, sites))
+         recorder_.sample({now, status.now}, pause_ + sample_delay_max, sites))
         report(each);
     for (const std::string& each : news_.sample(now, sites)) budget_.info(each, news_event());
     sampled_at_ = now;
-    interval_ =
-        sample_interval +
-        (sample_interval_per_site *
-         std::max(std::ssize(sites), static_cast<std::ptrdiff_t>(status.traffic->upstreams)));
-    recorder_.has_suspicion() || news_.has_pending() ? touch() : timer_.arm(now + interval_);
+    const auto size =
+        std::max(std::ssize(sites), static_cast<std::ptrdiff_t>(status.traffic->upstreams));
+    const bool is_quiet =
+        std::ranges::count(sites, admin::SiteState::Down, &admin::Site::state) == 0;
+    interval_ = sample_interval + (sample_interval_per_site * size);
+    pause_ = interval_ + (quiet_interval_per_site * (is_quiet ? size : 0));
+    recorder_.has_suspicion() || news_.has_pending() ? touch() : timer_.arm(now + pause_);
     if (now >= store_at_ && !is_storing_) store();
 }
 

@@ -45,6 +45,7 @@ class HistoryDriver {
     admin::TableChanges changes_;
     runtime::LineBudget budget_;
     Duration interval_{};
+    Duration pause_;  ///< The longest wait for the next sample.
     Instant sampled_at_;
     Instant store_at_;
     Instant stored_at_ = Instant::min();
