@@ -36,7 +36,8 @@ class Effort:
     load_seconds: float = 2
     handshakes: int = 100
     pages: int = 200
-    idle_seconds: float = 20
+    idle_seconds: float = 180
+    """Some checks run once a minute, so a shorter time would miss or overstate them."""
     """A multiple of the interval of the default health check."""
     pause_seconds: float = 3
     """The least time between two changes. Traefik throttles changes for 2 s, and ours for 1 s."""
