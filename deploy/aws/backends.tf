@@ -60,7 +60,8 @@ resource "aws_launch_template" "backend" {
 
 resource "aws_autoscaling_group" "backends" {
   name_prefix = format("%s%.8s.", local.group_prefixes.backend, sha256(jsonencode([
-    aws_launch_template.backend.id, aws_launch_template.backend.latest_version, var.backend_instance_types,
+    aws_launch_template.backend.id, local.user_scripts["backend"], var.backend_instance_types, var.ssh_key_name,
+    aws_iam_instance_profile.node["backend"].arn, aws_security_group.node["backend"].id, data.aws_ami.debian["backend"].id,
   ])))
   min_size                  = 0 # A failed deployment empties its own group.
   max_size                  = var.backend_count
@@ -75,6 +76,7 @@ resource "aws_autoscaling_group" "backends" {
 
   mixed_instances_policy {
     instances_distribution {
+      on_demand_base_capacity                  = var.backend_on_demand_count
       on_demand_percentage_above_base_capacity = 0
       spot_allocation_strategy                 = "price-capacity-optimized"
     }

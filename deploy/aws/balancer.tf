@@ -65,11 +65,12 @@ resource "aws_launch_template" "balancer" {
   }
 }
 
-# The group replaces a dead instance. Only one instance can use the interface, so a change of the
-# template deletes the group before it creates the next one.
+# The group replaces a dead instance. Its name depends on everything that a running instance cannot
+# change. Only one instance can use the interface, so the group is deleted before the next is created.
 resource "aws_autoscaling_group" "balancer" {
   name_prefix = format("%s%.8s.", local.group_prefixes.balancer, sha256(jsonencode([
-    aws_launch_template.balancer.id, aws_launch_template.balancer.latest_version,
+    aws_launch_template.balancer.id, local.user_scripts["balancer"], var.balancer_instance_type, var.ssh_key_name,
+    aws_iam_instance_profile.node["balancer"].arn,
   ])))
   min_size                  = 1
   max_size                  = 1
@@ -106,7 +107,7 @@ resource "aws_autoscaling_group" "balancer" {
 }
 
 resource "aws_route53_record" "site" {
-  count   = var.route53_zone_id == null ? 0 : 1
+  count   = var.route53_zone_id == false ? 0 : 1
   zone_id = var.route53_zone_id
   name    = var.domain
   type    = "A"

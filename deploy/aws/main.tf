@@ -1,4 +1,4 @@
-# Scrimp LB on AWS: one balancer, which is also the NAT instance, and a group of spot backends.
+# Scrimp LB on AWS: one balancer, which is also the NAT instance, and a group of backends.
 # README.md describes the variables and the operation.
 
 terraform {

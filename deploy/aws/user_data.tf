@@ -62,14 +62,19 @@ locals {
     ])
   }
 
-  # On Windows, both the variables and a checkout of these scripts can contain CR LF.
-  user_data = {
-    for role, names in local.scripts : role => base64gzip(replace(templatefile("${path.module}/boot/user_data.tftpl", {
+  # Comments are omitted, so that a reworded one replaces no machine. On Windows, both the variables
+  # and a checkout of these scripts can contain CR LF.
+  user_scripts = {
+    for role, names in local.scripts : role => replace(templatefile("${path.module}/boot/user_data.tftpl", {
       role     = role
       settings = base64encode(replace(local.settings_files[role], "\r\n", "\n"))
-      scripts  = { for name in names : name => file("${path.module}/boot/${name}") }
-    }), "\r\n", "\n"))
+      scripts  = { for name in names : name => replace(file("${path.module}/boot/${name}"), "/(?m)^ *#.*\\n/", "") }
+    }), "\r\n", "\n")
   }
+
+  # The compressed bytes differ between versions of OpenTofu (opentofu/opentofu#4496). The names of
+  # the scaling groups therefore depend on the text, and not on the launch template's version.
+  user_data = { for role, text in local.user_scripts : role => base64gzip(text) }
 
   # The limit applies to the compressed data before it is encoded in Base64.
   user_data_fits = { for role, text in local.user_data : role => length(text) * 3 / 4 <= 16384 }

@@ -134,8 +134,20 @@ variable "backend_count" {
   }
 }
 
+variable "backend_on_demand_count" {
+  description = "How many of the backends are on-demand instances, which keep running when AWS has no spot capacity."
+  type        = number
+  default     = 0
+  nullable    = false
+
+  validation {
+    condition     = var.backend_on_demand_count == floor(var.backend_on_demand_count) && var.backend_on_demand_count >= 0 && var.backend_on_demand_count <= 100
+    error_message = "backend_on_demand_count must be a whole number from 0 to 100."
+  }
+}
+
 variable "backend_instance_types" {
-  description = "The instance types from which AWS chooses spot instances. All need the same architecture."
+  description = "The instance types from which AWS chooses backends. All need the same architecture."
   type        = list(string)
   default     = ["t4g.nano", "t4g.micro"]
   nullable    = false
@@ -153,10 +165,12 @@ variable "balancer_instance_type" {
   nullable    = false
 }
 
+# The ID of a zone that the same plan creates is unknown, and might still be null. But a plan knows
+# that no string equals false, so the variable has that default and no type.
 variable "route53_zone_id" {
-  description = "A Route 53 hosted zone in which to create the domain's A record."
-  type        = string
-  default     = null
+  description = "The ID of a Route 53 hosted zone in which to create the domain's A record."
+  default     = false
+  nullable    = false
 }
 
 variable "ssh_key_name" {

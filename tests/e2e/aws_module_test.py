@@ -13,14 +13,15 @@ from harness.aws_gateway import Gateway, is_allowed
 from harness.aws_scaling import GONE, IN_SERVICE, PENDING, Member, Scaling
 from harness.pages import command_of, files_of, section_of
 from harness.process import ROOT, run
-from harness.released import RELEASE_0_3
+from harness.released import LATEST_RELEASE, RELEASE_0_3
 
 BAD_VARIABLES: list[dict[str, Any]] = [
     {"domain": "https://shop.example.com", "release_url": "http://packages.example.com",
      "start_command": " \n", "port": 9999, "health_check_path": "healthz", "name": "Shop",
      "replace_after_seconds": 0, "backend_count": -1, "backend_instance_types": [],
      "ssh_cidrs": ["198.51.100.7"], "vpc_cidr": "198.18.0.0/16",
-     "balancer_settings": {"--force": "yes"}, "app_version": "1 2"},
+     "balancer_settings": {"--force": "yes"}, "app_version": "1 2",
+     "backend_on_demand_count": 0.5},
     {"domain": "shop.example.com\n", "release_url": "https://packages.example.com/install.sh",
      "port": 80.5, "health_check_path": "/a b", "vpc_cidr": "10.0.0.0/28", "notify": "ntfy.sh/a"},
 ]
@@ -92,24 +93,81 @@ class Module(AccountCase):
         self.assertEqual(self.aws("s3", "list_buckets")["Buckets"], [])
         self.assertEqual(self.aws("ec2", "describe_addresses")["Addresses"], [])
 
+    def test_only_a_change_of_meaning_replaces_a_machine(self) -> None:
+        def replacements(**variables: Any) -> set[str]:
+            self.set_variables(**variables)
+            return {each["name"] for each in self.planned_changes()
+                    if "delete" in each["change"]["actions"]}
+
+        # Another version of OpenTofu compresses to other bytes, as this stand-in does.
+        override = self.module / "override.tf"
+        override.write_text('locals {\n user_data = { for role, text in local.user_scripts : '
+                            'role => base64gzip("${text}\\n") }\n}\n')
+        self.tofu("apply", "-auto-approve")
+        before = self.resources()
+        override.unlink()
+        with (self.module / "boot/common.sh").open("a") as script:
+            script.write("# A new comment.\n")
+        self.set_variables(backend_on_demand_count=1)
+        self.tofu("apply", "-auto-approve")
+        after = self.resources()
+        self.assertEqual(replaced(before, after), set())
+        self.assertEqual(after["aws_launch_template.balancer"]["latest_version"], 2)
+        self.assertEqual(replacements(app_version="2"), {"backends"})
+        self.assertEqual(replacements(balancer_instance_type="t4g.micro"), {"balancer"})
+        self.assertEqual(replacements(ssh_key_name="mine"), {"balancer", "backends"})
+
+    def test_a_module_can_use_a_zone_that_the_same_plan_creates(self) -> None:
+        source, self.module = self.module, self.folder / "site"
+        self.module.mkdir()
+        for zone, count in (("aws_route53_zone.own.zone_id", 1), ("tostring(null)", 0)):
+            (self.module / "main.tf").write_text(f"""
+                resource "aws_route53_zone" "own" {{ name = "example.com" }}
+                module "site" {{
+                  source = "../deploy/aws"
+                  route53_zone_id = {zone}
+                  backend_on_demand_count = 1
+                  {(source / "terraform.tfvars").read_text()}
+                }}""")
+            self.tofu("init")
+            planned = self.planned_changes()
+            self.assertEqual(sum(each["type"] == "aws_route53_record" for each in planned), count)
+        group, = (each["change"]["after"] for each in planned if each["name"] == "backends")
+        self.assertEqual(group["mixed_instances_policy"][0]["instances_distribution"][0]
+                         ["on_demand_base_capacity"], 1)
+
+    def planned_changes(self) -> Any:
+        self.tofu("plan", "-out=plan")
+        return json.loads(self.tofu("show", "-json", "plan"))["resource_changes"]
+
     def test_the_state_of_version_0_3_keeps_its_address_bucket_and_key(self) -> None:
+        self.check_upgrade(RELEASE_0_3, "aws_instance.balancer")
+
+    def test_the_state_of_version_0_4_keeps_its_address_bucket_and_key(self) -> None:
+        self.check_upgrade(LATEST_RELEASE, "aws_autoscaling_group.balancer")
+
+    def check_upgrade(self, release: str, balancer: str) -> None:
         for path in self.module.glob("*.tf"):
             path.unlink()
-        run("sh", "-c", 'git archive "$0" deploy/aws | tar -x -C "$1"', RELEASE_0_3, self.folder,
+        run("sh", "-c", 'git archive "$0" deploy/aws | tar -x -C "$1"', release, self.folder,
             cwd=ROOT)
-        # That version had room for a script of about this size.
+        # Version 0.3 had room for a script of about this size.
         self.set_variables(
             install_command=base64.b64encode(random.Random(1).randbytes(4400)).decode())
         self.tofu("apply", "-auto-approve")
         before, outputs = self.resources(), self.tofu("output")
         keyring = self.aws("ssm", "get_parameter", Name="/scrimplb/scrimplb/keyring",
                            WithDecryption=True)["Parameter"]["Value"]
+        backup = {"Bucket": before["aws_s3_bucket.cluster"]["id"],
+                  "Key": "balancer/certificates.tar.gz"}
+        self.aws("s3", "put_object", Body="certificates", **backup)
         for path in [*MODULE.glob("*.tf"), *MODULE.glob("boot/*")]:
             shutil.copy(path, self.module / path.relative_to(MODULE))
         self.tofu("apply", "-auto-approve")
         after = self.resources()
         self.assertEqual({each for each in replaced(before, after) if "ingress_rule" not in each},
-                         {"aws_instance.balancer", "aws_autoscaling_group.backends"})
+                         {balancer, "aws_autoscaling_group.backends"})
+        self.assertEqual(self.aws("s3", "get_object", **backup)["Body"], "certificates")
         self.assertEqual(self.tofu("output"), outputs)
         self.assertIn(self.check_keyring(after), keyring)
         self.check_network(after)

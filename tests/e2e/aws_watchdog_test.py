@@ -93,6 +93,28 @@ class Watchdog(unittest.TestCase):
         self.assertEqual(self.replaced_at(), 10)
         self.assertIsNone(self.replaced_at(curl="exit 7"))
 
+    def test_a_replacement_that_cannot_reach_the_release_is_announced_once(self) -> None:
+        self.start_node(is_healthy=False)
+        curl = "case $* in *install.sh) exit 7 ;; *topic) echo $MINUTE $* >>calls; esac"
+        self.assertIsNone(self.replaced_at(curl=curl))
+        self.assertEqual(self.minutes_of("could not reach the release"), [10])
+        (self.folder / "set_up_node.done").unlink()
+        self.replaced_at(curl=curl)
+        self.assertEqual(self.minutes_of("topic"), [])
+        (self.folder / "failed-step").write_text("install_backend")
+        self.replaced_at(curl=curl)
+        self.assertEqual(self.minutes_of("The step install_backend fails"), [8])
+
+    def test_a_backend_makes_room_for_its_replacement_only_if_another_serves(self) -> None:
+        self.start_node(is_healthy=False)
+        for drain, shutdowns, undrains in (("echo safe to stop", [20], []),
+                                           ("echo warning: no other backend", [], [20]),
+                                           ("exit 1", [], [20])):
+            self.replaced_at(systemctl="echo $MINUTE $* >>calls", scrimplb=f"""case $1 in
+                drain) {drain} ;; undrain) echo $MINUTE $* >>calls ;; *) {self.real_command}; esac""")
+            self.assertEqual((self.minutes_of("poweroff")[:1], self.minutes_of("undrain")[:1]),
+                             (shutdowns, undrains), drain)
+
     def test_an_installation_that_never_finishes_is_replaced(self) -> None:
         self.node.config["backend-config"]["applications"] = []
         self.node.start()
@@ -183,6 +205,14 @@ class Watchdog(unittest.TestCase):
         self.replaced_at("drain.sh", scrimplb=logged,
                          curl="case $* in *instance-action) echo notice; esac")
         self.assertEqual((self.minutes_of("drain"), self.minutes_of("leave")), ([], [2]))
+
+    def test_an_instance_that_is_interrupted_while_it_launches_ends_its_hook(self) -> None:
+        notice = "case $* in *instance-action) echo notice; esac"
+        self.replaced_at("drain.sh", scrimplb="exit 127", curl=notice)
+        self.assertEqual(self.minutes_of("ABANDON"), [])
+        (self.folder / "provision.done").unlink()
+        self.replaced_at("drain.sh", scrimplb="exit 127", curl=notice)
+        self.assertEqual(self.minutes_of("launch --lifecycle-action-result ABANDON")[0], 0)
 
     def test_a_drain_is_undone_if_the_other_backends_were_interrupted_too(self) -> None:
         warning = "warning: no other backend"

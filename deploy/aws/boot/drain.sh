@@ -43,12 +43,14 @@ done
 echo "This instance will be terminated. $notice"
 touch /run/scrimplb-leaving
 systemctl stop scrimplb-provision.service
-[ -z "$notice" ] || hand_over
+[ -z "$notice" ] || [ ! -e provision.done ] || hand_over
 timeout 90 scrimplb leave || echo 'The node did not leave the cluster.' >&2
 await_requests
 echo 'The backend is drained.'
 # The metadata can announce the termination before the hook is ready, so the call is repeated.
 while true; do
+    # The group starts no replacement for an instance that still waits in its launch hook.
+    [ -e provision.done ] || complete_hook launch ABANDON || echo 'The call will be repeated.' >&2
     if is_terminating; then complete_hook drain CONTINUE || echo 'The call will be repeated.' >&2; fi
     sleep 10
 done

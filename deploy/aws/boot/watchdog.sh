@@ -40,6 +40,14 @@ is_launching_backend() {
     [ "$role" = backend ] && [ ! -e provision.done ]
 }
 
+# Succeeds only if the balancer confirms that another backend serves the site.
+is_dispensable() {
+    local output
+    output=$(timeout 60 scrimplb drain --wait) && [[ $output != *'no other backend'* ]] && return
+    scrimplb undrain
+    return 1
+}
+
 request_replacement() {
     local status=live reason="The $role has not been healthy for $broken_seconds s."
     if is_launching_backend; then status=$(group_status) || return; fi
@@ -49,20 +57,26 @@ request_replacement() {
         roll_back "$reason"
     elif is_launching_backend; then
         complete_hook launch ABANDON
+    elif ((has_requested)) && [ "$role" = backend ] && is_dispensable; then
+        # The replacement is launched first, which a new account's quota of 5 vCPUs does not allow.
+        alert 'No replacement has arrived, so this backend shuts down to free its vCPUs.'
+        systemctl poweroff
     else
-        aws autoscaling set-instance-health --health-status Unhealthy --instance-id "$instance_id"
+        aws autoscaling set-instance-health --health-status Unhealthy --instance-id "$instance_id" &&
+            has_requested=1
     fi
 }
 
-# An error is reported once it has lasted half a minute, and then every five minutes.
+# An error is reported once it has lasted half a minute, and then every five minutes. Before the node
+# is set up, nothing else would notify the owner, so the second report does.
 report_lasting_error() {
     local error=
     [ "$health" != broken ] || [ ! -e provision.done ] || error="The $role is not healthy."
     [ ! -e failed-step ] || error="The step $(<failed-step) fails, and is being retried."
     if [ -z "$error" ] || ((has_alerted)); then
-        report_at=$((now + 30))
+        report_at=$((now + 30)) reports=0
     elif ((now >= report_at)); then
-        report "$error"
+        if ((++reports == 2)) && [ ! -e set_up_node.done ]; then alert "$error"; else report "$error"; fi
         report_at=$((now + 300))
     fi
 }
@@ -75,7 +89,8 @@ extend_launch() {
 }
 
 now=$(uptime_seconds)
-broken_seconds=0 has_alerted=0 health='' report_at=$((now + 30)) heartbeat_at=$((now + 300))
+broken_seconds=0 waiting_seconds=0 has_alerted=0 has_requested=0 reports=0
+health='' report_at=$((now + 30)) heartbeat_at=$((now + 300))
 while sleep 5; do
     previous=$now
     now=$(uptime_seconds)
@@ -87,11 +102,17 @@ while sleep 5; do
     [ "$health" != broken ] || extend_launch
     if [ "$health" = working ]; then
         # A new application that keeps crashing must not restart the timer.
-        is_launching_backend || broken_seconds=0 has_alerted=0
+        is_launching_backend || broken_seconds=0 waiting_seconds=0 has_alerted=0 has_requested=0
     elif [ "$health" != broken ]; then
         echo 'The health check could not run. This does not count as a failure.' >&2
     elif ! can_be_replaced; then
-        echo "The $role is not healthy, but a new instance could not be installed now. Waiting."
+        obstacle="The $role is not healthy, but a new instance could not reach the release. Waiting."
+        if ((waiting_seconds < replace_after_seconds &&
+            (waiting_seconds += now - previous) >= replace_after_seconds)); then
+            alert "$obstacle"
+        else
+            echo "$obstacle"
+        fi
         broken_seconds=0
     elif (((broken_seconds += now - previous) >= replace_after_seconds)); then
         if request_replacement; then

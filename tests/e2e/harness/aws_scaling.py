@@ -143,14 +143,15 @@ class Scaling:
 
     def _advance(self, member: Member) -> None:
         hook = member.group.hooks.get(member.state)
-        if member.interrupted_at and time.time() >= member.interrupted_at:
+        is_interrupted = member.interrupted_at and time.time() >= member.interrupted_at
+        if is_interrupted and member.state != PENDING:
             member.enter(GONE)
         elif member.state in (PENDING, LEAVING) and not hook:
             member.complete("CONTINUE")
         elif hook and time.monotonic() - member.since > int(hook["HeartbeatTimeout"]):
             self.expired_hooks.append(member.id)
             member.complete(hook["DefaultResult"])
-        if member.state == GONE and member.machine:
+        if (member.state == GONE or is_interrupted) and member.machine:
             member.machine.cut_power()
             member.machine = None
 
