@@ -11,6 +11,9 @@ COPY cmake cmake
 COPY src src
 RUN ./dev build
 COPY . .
+# Another value installs Debian's security updates, without compiling again.
+ARG UPDATED
+RUN apt-get -q --error-on=any update && DEBIAN_FRONTEND=noninteractive apt-get -q -y --with-new-pkgs upgrade
 RUN PYTHONPATH=packaging python3 -m images.full build/release /image
 
 FROM scratch

@@ -26,7 +26,10 @@ jobs:
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - id: pages
         uses: actions/configure-pages@v5
-      - run: packaging/release-tag "$GITHUB_REF_NAME" "$RELEASE_URL"
+      - run: |
+          export SCRIMP_PUBLISHED_IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}:latest-full
+          packaging/release-tag "$GITHUB_REF_NAME" "$RELEASE_URL"
+        shell: bash
         env:
           RELEASE_URL: ${{ steps.pages.outputs.base_url }}
           SCRIMP_SIGNING_KEY: ${{ secrets.SCRIMP_SIGNING_KEY }}
@@ -71,57 +74,40 @@ jobs:
           IMAGE: ${{ matrix.image }}
           PREPARE: ${{ matrix.prepare || 'true' }}
 
-  images:
+  minimal-image:
     needs: install
-    strategy:
-      matrix:
-        runner: [ubuntu-24.04, ubuntu-24.04-arm]
-    runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
-    permissions:
-      contents: read
-      packages: write
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
-        with:
-          name: release
-          path: build/publish
-      - name: Build the full image, and wait until it is healthy
-        run: docker compose up --build --wait || { docker compose logs; exit 1; }
-      - uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
-      - run: |
-          architecture=$(dpkg --print-architecture)
-          docker load --input "build/publish/images/scrimplb-$architecture.tar"
-          for tag in "${GITHUB_REF_NAME#v}"{,-full}; do
-            name=ghcr.io/${GITHUB_REPOSITORY,,}:$tag-$architecture
-            docker tag "scrimplb:$tag" "$name"
-            docker push "$name"
-          done
-
-  manifests:
-    needs: images
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:
       packages: write
     steps:
+      - uses: actions/download-artifact@v4
+        with:
+          name: release
       - uses: docker/login-action@v3
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
       - run: |
-          for name in "ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"{,-full}; do
-            docker buildx imagetools create --tag "$name" "$name"-{amd64,arm64}
+          version=${GITHUB_REF_NAME#v}
+          name=ghcr.io/${GITHUB_REPOSITORY,,}:$version
+          for architecture in amd64 arm64; do
+            docker load --input "images/scrimplb-$architecture.tar"
+            docker tag "scrimplb:$version" "$name-$architecture"
+            docker push "$name-$architecture"
           done
+          docker buildx imagetools create --tag "$name" "$name"-{amd64,arm64}
+
+  full-image:
+    needs: install
+    uses: ./.github/workflows/image.yml
+    permissions:
+      contents: read
+      packages: write
 
   publish:
-    needs: install
+    needs: full-image # The release's Compose files name it.
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     concurrency: pages

@@ -2,7 +2,7 @@
 services:
   scrimplb:
     image: scrimplb:0.5.0-full
-    build: ../..
+    build: {context: ../.., args: {UPDATED: "${UPDATED:-}"}}
     command: backend
     environment: [SCRIMPLB_INVITATION]
     network_mode: host
@@ -15,7 +15,7 @@ services:
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_RAW]
     # Only the tunnel needs this, and only if the kernel lacks WireGuard.
     devices: [/dev/net/tun]
-    security_opt: [no-new-privileges]
+    security_opt: [label=disable]  # SELinux would block the engine's socket.
     logging: {driver: json-file, options: {max-size: 10m}}
     stop_grace_period: 1m
     restart: always  # Podman starts no other containers at boot.

@@ -3,7 +3,7 @@
 services:
   scrimplb:
     image: scrimplb:0.5.0-full
-    build: ../..
+    build: {context: ../.., args: {UPDATED: "${UPDATED:-}"}}
     command: balancer
     hostname: balancer
     ports: ["80:80", "443:443"]
@@ -13,7 +13,7 @@ services:
       - ${ENGINE_SOCKET:-/var/run/docker.sock}:/run/engine/engine.sock
     cap_drop: [ALL]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_BIND_SERVICE]
-    security_opt: [no-new-privileges]
+    security_opt: [label=disable]  # SELinux would block the engine's socket.
     logging: {driver: json-file, options: {max-size: 10m}}
     stop_grace_period: 1m
     restart: always  # Podman starts no other containers at boot.

@@ -26,7 +26,9 @@ constexpr auto other_commands = std::to_array<std::pair<std::string_view, std::s
     {"sudo scrimplb", "scrimplb"},
     {"start it (with systemd", "start it (on the host"},
     {"Turn it on as root with", "Turn it on as root on the host with"},
-    {"systemctl start scrimplb-conntrack`", "sysctl --system` on the host"},
+    // At boot, the setting is skipped unless the module is already loaded.
+    {"systemctl start scrimplb-conntrack`",
+     "echo nf_conntrack >/etc/modules-load.d/conntrack.conf && sysctl --system` on the host"},
     {"Give your user access to it, once", "Enable it over TCP, and print its token"},
     {"sudo usermod -aG scrimplb $USER",
      "scrimplb set admin-listen 127.0.0.1:9990 && docker compose exec scrimplb cat "
@@ -43,7 +45,9 @@ constexpr auto package_hints = std::to_array<std::pair<std::string_view, const c
      "To restore a backup, copy it into a new volume:\n  docker compose create\n  docker compose "
      "cp backup/. scrimplb:/data\n  docker compose up -d\n"},
     {"  apt update && apt upgrade",
-     "Update your clone, then rebuild the image:\n  docker compose up -d --build\n"},
+     "With a release's Compose file, pull the newest image:\n  docker compose up -d --pull "
+     "always\nIn a clone, update it, then rebuild the image:\n  echo UPDATED=$(date +%s) >>.env && "
+     "docker compose up -d --build\n"},
     {"  apt purge ",
      "To remove everything, including keys and certificates:\n  docker compose down --volumes\n"},
 });

@@ -1,9 +1,11 @@
 """The full image, started from the shipped Compose files as docs/docker.md describes."""
 
 import json
+import pathlib
 import re
 import socket
 import ssl
+import sys
 import threading
 import time
 import unittest
@@ -12,9 +14,16 @@ from harness.client import HeldRequest
 from harness.container_hosts import IMAGE, INTERNET, VPS, ComposeCase, ComposeHost, set_up_internet
 from harness.containers import KIND
 from harness.pages import commands_of, files_of, section_of
-from harness.process import Process, run
+from harness.process import ROOT, Process, run
 
 UP, SERVE = commands_of("docker.md", "Start a balancer")
+# Creates an interface and a socket with the given names, and then runs a script for a role.
+ROOTLESS = f"""ip link add $0 type bridge
+exec {sys.executable} -c 'import socket, subprocess, sys
+engine = socket.socket(socket.AF_UNIX)
+engine.bind(chr(0) + sys.argv[1])
+subprocess.run(["sh", "-c", sys.argv[3], "sh", sys.argv[2]], check=True)' "$@"
+"""
 
 
 def setUpModule():
@@ -57,9 +66,19 @@ class Short(ComposeCase):
         self.check_first_guesses(vps)
         self.check_recreation(vps)
 
+    def test_a_balancer_recognizes_the_host_network_of_rootless_docker(self):
+        check = pathlib.Path(ROOT, "packaging/container/missing-privileges").read_text()
+        for *words, is_rejected in (("tap0", "containerd", "balancer", True),
+                                    ("eth0", "containerd", "balancer", False),
+                                    ("tap0", "other", "balancer", False),
+                                    ("tap0", "containerd", "backend", False)):
+            output = run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "unshare",
+                         "--map-root-user", "--net", "sh", "-ec", ROOTLESS, *words, check, cwd="/")
+            self.assertEqual("rootless Docker" in output, is_rejected, words)
+
     def check_privileges(self, vps):
         status = vps.run("cat /proc/$(cat /run/*/services/scrimplb/process-group)/status")
-        self.assertRegex(status, r"(?s)Uid:\s+65532.*CapEff:\s+0+\n")
+        self.assertRegex(status, r"(?s)Uid:\s+65532.*CapEff:\s+0+\n.*NoNewPrivs:\s+1")
         vps.engine.socket.chmod(0o666)
         ping = "curl -sf --unix-socket /run/engine/engine.sock http://engine/_ping"
         vps.run(ping)

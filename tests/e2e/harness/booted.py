@@ -17,7 +17,7 @@ import sys
 import tempfile
 import unittest
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from .fleet import ENGINE, OFFICE, VISITOR, in_network
 from .machine import make_network
@@ -61,7 +61,8 @@ mount --bind run/online_cpus sys/devices/system/cpu/online
 for device in null:3 zero:5 full:7 random:8 urandom:9; do
     mknod -m 666 "dev/${device%:*}" c 1 "${device#*:}"
 done
-mkdir dev/pts dev/shm
+mkdir dev/pts dev/shm dev/net
+mknod -m 666 dev/net/tun c 10 200
 mount -t devpts -o newinstance,ptmxmode=0666 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
 ln -s /proc/self/fd dev/fd
@@ -73,12 +74,13 @@ exec env -i container=lxc PATH=/usr/sbin:/usr/bin chroot . \\
 """
 
 
-def debian_image() -> pathlib.Path:
-    """Returns the image's folder. All proxies are installed in the image, and none is enabled."""
-    release = (os.environ.get("SCRIMP_DEBIAN")
+def debian_image(packages: Sequence[str] = _PACKAGES, disabled: Sequence[str] = PROXIES,
+                 release: str = "") -> pathlib.Path:
+    """Returns the image's folder. By default, all proxies are installed, and none is enabled."""
+    release = (release or os.environ.get("SCRIMP_DEBIAN")
                or platform.freedesktop_os_release()["VERSION_CODENAME"])
-    options = [f"--include={','.join(_PACKAGES)}",
-               f'--customize-hook=chroot "$1" systemctl --quiet disable {" ".join(PROXIES)}']
+    options = [f"--include={','.join(packages)}",
+               f'--customize-hook=chroot "$1" systemctl --quiet disable {" ".join(disabled)}']
     folder = pathlib.Path(ROOT, "build", "systemd-roots",
                           f"{release}-{zlib.crc32(' '.join(options).encode()):x}")
     folder.parent.mkdir(parents=True, exist_ok=True)
@@ -93,15 +95,16 @@ def debian_image() -> pathlib.Path:
 class BootedMachine:
     """A machine with a new disk in the folder `disk`. It is off until power_on() is called."""
 
-    def __init__(self, name: str, address: str, disk: pathlib.Path, image: pathlib.Path) -> None:
+    def __init__(self, name: str, address: str, disk: pathlib.Path, image: pathlib.Path,
+                 megabytes: int = _DISK_MEGABYTES) -> None:
         self.name, self.address = name, address
-        self._disk, self._image = disk, image
+        self._disk, self._image, self._megabytes = disk, image, megabytes
         self._console = disk.with_suffix(".console")
         self._starter: Process | None = None
         self._pid = 0
         hierarchy = run("findmnt", "-n", "-l", "-t", "cgroup2", "-o", "TARGET").split()[0]
         self._group = pathlib.Path(hierarchy, f"scrimp-booted-{os.getpid()}-{name}")
-        run("mount", "-t", "tmpfs", "-o", f"size={_DISK_MEGABYTES}m", "tmpfs", disk)
+        run("mount", "-t", "tmpfs", "-o", f"size={megabytes}m", "tmpfs", disk)
         for part in ("changes/etc", "work", "root"):
             (disk / part).mkdir(parents=True)
         for file, text in {"hostname": name, "machine-id": os.urandom(16).hex(),
@@ -169,7 +172,7 @@ class BootedMachine:
         wait_until(shrink, 60, f"the disk of {self.name} is full")
 
     def free_disk(self) -> None:
-        run("mount", "-o", f"remount,size={_DISK_MEGABYTES}m", self._disk)
+        run("mount", "-o", f"remount,size={self._megabytes}m", self._disk)
 
     def try_run(self, script: str) -> subprocess.CompletedProcess[str]:
         """Runs a shell script as root. The result's `stdout` includes the standard error."""

@@ -27,11 +27,14 @@ IMAGE = "scrimplb:0.5.0-full"
 INTERNET = "203.0.113.2"
 VPS = "203.0.113.5"
 AUTHORITY = "acme-v02.api.letsencrypt.org"
+RELEASE_HOST = "packages.example.com"
+"""Serves the folder `release` of the test case."""
 AUTHORITY_FRONT = """daemon off; master_process off; pid front.pid; events {{}}
 http {{ server {{
     listen {address}:443 ssl; ssl_certificate web.pem; ssl_certificate_key web.key; access_log off;
     proxy_set_header Host $host;
     location = /directory {{ proxy_pass {pebble}/dir; }}
+    location /compose/ {{ root release; }}
     location / {{ proxy_pass {pebble}; }}
 }} }}"""
 
@@ -120,11 +123,12 @@ class ComposeCase(unittest.TestCase):
             text[text.index("FROM scratch"):].replace("--from=build ", ""))
         names = cls.enterClassContext(DnsServer(INTERNET, folder))
         names.port = 53
-        names.start("local=/#/", f"address=/example.com/{VPS}", f"address=/{AUTHORITY}/{INTERNET}")
+        names.start("local=/#/", f"address=/example.com/{VPS}",
+                    f"address=/{AUTHORITY}/{RELEASE_HOST}/{INTERNET}")
         (folder / "resolv.conf").write_text(f"nameserver {INTERNET}\n")
         run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
             "-nodes", "-subj", "/CN=test", "-keyout", "web.key", "-out", "web.pem", "-addext",
-            f"subjectAltName=DNS:{AUTHORITY},IP:127.0.0.1", cwd=folder)
+            f"subjectAltName=DNS:{AUTHORITY},DNS:{RELEASE_HOST},IP:127.0.0.1", cwd=folder)
         pebble = cls.enterClassContext(
             Pebble(folder, f"{folder}/web.pem", f"{folder}/web.key", 80, names.name))
         (folder / "root.pem").write_text(pebble.root())
