@@ -262,7 +262,6 @@ class Tunnel(Feature):
         for machine in (self.world.balancer, home):
             for program in ("wg", "wireguard-go"):
                 shutil.copy(shutil.which(program) or program, machine.file("/usr/bin"))
-            machine.run("mkdir /dev/net; mknod -m 666 /dev/net/tun c 10 200")
         self.world.balancer.run(
             f"scrimplb setup balancer --tunnel-endpoint {self.world.balancer.address}")
         self.world.set_up_backend(home, "--tunnel")
