@@ -43,6 +43,26 @@ TEST(UndeliveredChange, is_attributed_to_the_tunnel_if_that_does_not_reach_the_b
     EXPECT_EQ(judge(situation).problems.size(), 2U);
 }
 
+TEST(TwoTargets, are_one_site_on_their_backend) {
+    using enum service::Availability;
+    const auto states_with = [](service::Availability first, service::Availability second) {
+        Situation situation{.is_known = true, .alive = 2, .balancers = 1};
+        situation.own = {{.name = "shop"}, {.name = "shop"}};
+        situation.own[0].state = first;
+        situation.own[1].state = second;
+        const Judgement judgement = judge(situation);
+        std::string words;
+        for (const Site* const each : by_urgency(judgement.sites)) words += word_of(*each);
+        return words;
+    };
+    EXPECT_EQ(states_with(Healthy, Healthy), "up");
+    EXPECT_EQ(states_with(Healthy, Unhealthy), "degraded");
+    EXPECT_EQ(states_with(Draining, Healthy), "up");
+    EXPECT_EQ(states_with(Draining, Unhealthy), "down");
+    EXPECT_EQ(states_with(Unhealthy, Unhealthy), "down");
+    EXPECT_EQ(states_with(Draining, Draining), "maintenance");
+}
+
 TEST(ManyOfflineMachines, are_one_problem) {
     Situation situation{.is_known = true, .alive = 2, .balancers = 1};
     for (std::size_t count = 1; count <= 41; ++count) {

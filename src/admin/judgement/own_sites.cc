@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -76,6 +78,17 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
     return site;
 }
 
+/// Lets one of a site's targets stand for all of them. A failed one comes first, and a drained one
+/// last. While another target works, a failed one only degrades the site.
+void choose_among_targets(const std::vector<Site*>& targets) {
+    Site* const shown = std::ranges::min(targets, {}, [](const Site* each) {
+        return std::pair(each->is_planned, urgency_of(*each));
+    });
+    for (Site* const each : targets) each->is_rival = each != shown;
+    const auto works = [](const Site* each) { return each->state != SiteState::Down; };
+    if (!works(shown) && std::ranges::any_of(targets, works)) shown->state = SiteState::Degraded;
+}
+
 }  // namespace
 
 std::vector<Site> judge_own_sites(const Situation& situation, const Problem& isolation) {
@@ -84,6 +97,9 @@ std::vector<Site> judge_own_sites(const Situation& situation, const Problem& iso
     for (const OwnApplication& own : situation.own) {
         sites.push_back(judge_own(own, situation, isolation));
     }
+    std::map<std::pair<std::string_view, std::string_view>, std::vector<Site*>> by_site;
+    for (Site& each : sites) by_site[{each.application, each.place}].push_back(&each);
+    for (const auto& [site, targets] : by_site) choose_among_targets(targets);
     return sites;
 }
 

@@ -36,7 +36,7 @@ struct Site {
     std::vector<std::string> domains{};  ///< As announced: in punycode.
     std::string name{};   ///< "münchen.example/shop"; without a domain "queue on port 5672".
     std::string place{};  ///< The first of them, for programs: "shop.example:443/admin".
-    /// Another application has its places, and stands for the site in lists and counts.
+    /// Another application or target has its places, and stands for the site in lists and counts.
     bool is_rival = false;
     SiteState state = SiteState::Up;
     bool is_planned = false;  ///< An operator has taken it out of service.
