@@ -22,6 +22,9 @@ PASSWORDS = ("old", "new", "third")
 
 
 def user(password, name="ann"):
+    if ENGINE != "nginx":  # bcrypt is the only hash that both of the others accept.
+        salt = "$2y$05$" + "e" * 22
+        return f"{name}:" + run("perl", "-e", "print crypt $ARGV[0], $ARGV[1]", password, salt)
     return f"{name}:" + run("openssl", "passwd", "-apr1", "-salt", "tests", password).strip()
 
 
