@@ -111,7 +111,8 @@ class Watchdog(unittest.TestCase):
                                            ("echo warning: no other backend", [], [20]),
                                            ("exit 1", [], [20])):
             self.replaced_at(systemctl="echo $MINUTE $* >>calls", scrimplb=f"""case $1 in
-                drain) {drain} ;; undrain) echo $MINUTE $* >>calls ;; *) {self.real_command}; esac""")
+                drain) {drain} ;; undrain) echo $MINUTE $* >>calls ;;
+                *) {self.real_command}; esac""")
             self.assertEqual((self.minutes_of("poweroff")[:1], self.minutes_of("undrain")[:1]),
                              (shutdowns, undrains), drain)
 

@@ -100,7 +100,8 @@ class Docker(ComposeCase):
             host.file(path).write_text(f"{text}\n")
         run("cp", "-a", self.folder / "clone", self.folder / "base.tar", self.folder / "web.pem",
             host.file("/srv"))
-        host.run("cat /srv/web.pem >>/etc/ssl/certs/ca-certificates.crt; systemctl enable --now app")
+        host.run("cat /srv/web.pem >>/etc/ssl/certs/ca-certificates.crt")
+        host.run("systemctl enable --now app")
         self.enter(host, "/srv/clone")
         self.type(host, f"docker import /srv/base.tar {BASE}")
         return host
@@ -200,7 +201,7 @@ class Docker(ComposeCase):
         started = time.monotonic()
         self.type(vps, up, commands_of("docker.md", "Start a balancer")[1])
         self.wait_for_sites(vps, "shop")
-        print(f"\n{self.engine}: trusted HTTPS {time.monotonic() - started:.1f} s after the download")
+        print(f"\n{self.engine}: trusted HTTPS after {time.monotonic() - started:.1f} s")
         self.join(vps, home, backend_commands)
         before = self.versions(vps)
         home.folder = "/srv/clone"

@@ -190,7 +190,8 @@ class Architectures(unittest.TestCase):
 
     def release(self, *inputs: pathlib.Path) -> subprocess.CompletedProcess[str]:
         return subprocess.run([f"{ROOT}/packaging/release", self.out, f"{PAGE_URL}/", *inputs],
-                              env={"PATH": os.environ["PATH"], "HOME": str(self.folder)},
+                              env={"PATH": os.environ["PATH"], "HOME": str(self.folder),
+                                   "SCRIMP_PUBLISHED_IMAGE": "registry.example/scrimplb:1-full"},
                               capture_output=True, text=True, check=False)
 
     def test_one_release_contains_both(self) -> None:
@@ -205,6 +206,10 @@ class Architectures(unittest.TestCase):
             self.assertEqual((self.out / f"images/scrimplb-{name}.tar").read_text(), name)
         self.assertIn("Architectures: amd64 arm64",
                       (self.out / "dists/stable/InRelease").read_text())
+        for role in ("balancer", "backend"):
+            self.assertIn(f"image: registry.example/scrimplb:1-full\n    command: {role}\n",
+                          (self.out / f"compose/{role}/compose.yaml").read_text())
+        self.assertIn("compose/backend/compose.yaml", (self.out / "SHA256SUMS").read_text())
 
         done = self.release(*amd64, *self.build("arm64", "2", "2.34"))
         self.assertIn("different versions", done.stderr)
