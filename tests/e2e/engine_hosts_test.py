@@ -169,8 +169,9 @@ class Docker(ComposeCase):
         self.copy_image(vps, home)
         self.join(vps, home, blocks_of("docker.md", "Add a backend")[1])
         self.assertEqual(self.versions(home), self.versions(vps), "it runs the copied image")
-        self.type(home, "docker compose up -d --build")
         for host in (vps, home):
+            # The copied image was not built from the cache that Compose uses.
+            self.type(host, "docker compose up -d --build")
             compiled, updated = self.versions(host)
             self.type(host, *commands_of("docker.md", "Upgrades and backups"))
             after = self.versions(host)
