@@ -145,6 +145,15 @@ class Docker(ComposeCase):
         wait_until(lambda: self.type(host, f"{check} && echo healthy || true").endswith("healthy"),
                    120, f"the container on {host.name} is healthy", 0.5)
 
+    def reboot(self, host):
+        try:
+            host.shut_down()
+        except AssertionError:
+            print(host.try_run("systemctl list-jobs; ps -ef --forest").stdout, host.diagnosis())
+            raise
+        host.power_on()
+        host.wait_booted()
+
     def versions(self, host):
         return self.type(
             host, "docker compose exec scrimplb cat /etc/compiled /etc/updated").split()[-2:]
@@ -181,9 +190,7 @@ class Docker(ComposeCase):
         self.assertNotIn("balancer", self.type(home, "docker ps --no-trunc"))
         self.wait_for_sites(vps, "shop", "blog")
         for host in (vps, home):
-            host.shut_down()
-            host.power_on()
-            host.wait_booted()
+            self.reboot(host)
         self.wait_for_sites(vps, "shop", "blog")
 
     def publish(self, builder):
