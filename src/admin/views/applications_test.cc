@@ -111,6 +111,8 @@ TEST(Applications, of_a_backend_are_down_if_they_fail_for_all_balancers) {
     EXPECT_EQ(sites[1].state, SiteState::Up);
 
     situation.own_faults.push_back({"lb2", "shop", 8080, unreachable});
+    EXPECT_EQ(judge(situation).sites[0].state, SiteState::Degraded) << "the other target works";
+    situation.own.pop_back();
     EXPECT_EQ(judge(situation).sites[0].state, SiteState::Down);
 }
 
