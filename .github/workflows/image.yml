@@ -24,11 +24,14 @@ jobs:
         run: |
           tag=$GITHUB_REF_NAME
           if [ "$GITHUB_REF_TYPE" != tag ]; then
+            releases=$(gh api "repos/$GITHUB_REPOSITORY/git/matching-refs/tags/v" --jq length)
+            [ "$releases" != 0 ] || exit 0
             image=ghcr.io/${GITHUB_REPOSITORY,,}:latest-full
-            docker pull "$image" || { echo 'No release has been published.' && exit; }
             tag=v$(docker run --rm "$image" /usr/bin/scrimplb --version | grep -oE '[0-9]+(\.[0-9]+){2}')
           fi
           echo "tag=$tag" >>"$GITHUB_OUTPUT"
+        env:
+          GH_TOKEN: ${{ github.token }}
 
   build:
     needs: release
