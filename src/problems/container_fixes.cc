@@ -26,8 +26,9 @@ constexpr auto other_commands = std::to_array<std::pair<std::string_view, std::s
     {"sudo scrimplb", "scrimplb"},
     {"start it (with systemd", "start it (on the host"},
     {"Turn it on as root with", "Turn it on as root on the host with"},
-    // At boot, the setting is skipped unless the module is already loaded.
+    // The hash table must grow too. At boot, both settings are skipped unless the module is loaded.
     {"systemctl start scrimplb-conntrack`",
+     "sed -i 'p;s/_max=/_buckets=/' /etc/sysctl.d/zz-conntrack.conf && "
      "echo nf_conntrack >/etc/modules-load.d/conntrack.conf && sysctl --system` on the host"},
     {"Give your user access to it, once", "Enable it over TCP, and print its token"},
     {"sudo usermod -aG scrimplb $USER",
@@ -46,7 +47,8 @@ constexpr auto package_hints = std::to_array<std::pair<std::string_view, const c
      "cp backup/. scrimplb:/data\n  docker compose up -d\n"},
     {"  apt update && apt upgrade",
      "With a release's Compose file, pull the newest image:\n  docker compose up -d --pull "
-     "always\nIn a clone, update it, then rebuild the image:\n  echo UPDATED=$(date +%s) >>.env && "
+     "always\nIn a clone, update it, then rebuild the image:\n  printf '\\n%s\\n' UPDATED=$(date "
+     "+%s) >>.env && "
      "docker compose up -d --build\n"},
     {"  apt purge ",
      "To remove everything, including keys and certificates:\n  docker compose down --volumes\n"},
