@@ -52,7 +52,10 @@ TEST(TwoTargets, are_one_site_on_their_backend) {
         situation.own[1].state = second;
         const Judgement judgement = judge(situation);
         std::string words;
-        for (const Site* const each : by_urgency(judgement.sites)) words += word_of(*each);
+        for (const Site* const each : by_urgency(judgement.sites)) {
+            words += word_of(*each);
+            EXPECT_EQ(each->is_failed_target, each->state == SiteState::Degraded);
+        }
         return words;
     };
     EXPECT_EQ(states_with(Healthy, Healthy), "up");

@@ -86,7 +86,9 @@ void choose_among_targets(const std::vector<Site*>& targets) {
     });
     for (Site* const each : targets) each->is_rival = each != shown;
     const auto works = [](const Site* each) { return each->state != SiteState::Down; };
-    if (!works(shown) && std::ranges::any_of(targets, works)) shown->state = SiteState::Degraded;
+    if (works(shown) || std::ranges::none_of(targets, works)) return;
+    shown->state = SiteState::Degraded;
+    shown->is_failed_target = true;
 }
 
 }  // namespace

@@ -53,6 +53,8 @@ struct Site {
     bool has_visitors = false;  ///< Real visitors have just received its pages.
     /// The problem would make the site down, but it is degraded because its pages are served.
     bool is_served_anyway = false;
+    /// This target is down. The site is only degraded, because another of its targets works.
+    bool is_failed_target = false;
 
     /// Replaces the state and its cause. The new state is not planned.
     void set(SiteState new_state, Problem cause, std::optional<std::int64_t> began = std::nullopt);

@@ -163,9 +163,11 @@ std::string own_text(const ApplicationsView& view) {
     TextTable table({"APPLICATION", "PORT", "STATE", "SINCE", "WEIGHT", "CHECK", "GUARDS"});
     for (std::size_t i = 0; i < view.own.size(); ++i) {
         const OwnApplication& row = view.own[i];
-        table.add({row.name, std::to_string(row.application_port),
-                   std::string(word_of(view.own_sites[i])), age_text(view.now, row.since),
-                   weight_cell(row), check_cell(row), guards_cell(view.own_sites[i])});
+        table.add(
+            {row.name, std::to_string(row.application_port),
+             std::string(view.own_sites[i].is_failed_target ? "down" : word_of(view.own_sites[i])),
+             age_text(view.now, row.since), weight_cell(row), check_cell(row),
+             guards_cell(view.own_sites[i])});
         table.add_note(view.own_sites[i].reason_and_fix());
     }
     return table.text();
@@ -175,7 +177,7 @@ std::string own_text(const ApplicationsView& view) {
 std::string why_unserved(const ContainerRow& row, const ApplicationsView& view) {
     if (!row.why.empty()) return row.why;
     const auto is_down = [&row](const Site& site) {
-        return site.state == SiteState::Down &&
+        return (site.state == SiteState::Down || site.is_failed_target) &&
                std::ranges::count(row.applications, site.application) > 0;
     };
     const auto own = std::ranges::find_if(view.own_sites, is_down);
