@@ -33,6 +33,7 @@ class Server:
         self.listener = socket.create_server((address, 0), backlog=1024)
         self.address, self.port = self.listener.getsockname()
         self.waiting = []
+        self.is_dying = False
         self.running, self.most_running = set(), 0
         threading.Thread(target=self._accept, daemon=True).start()
 
@@ -54,7 +55,7 @@ class Server:
                 self.running.remove(connection)
             if b"/hang" in request:
                 self.waiting.append(connection.dup())
-            elif b"/crash" not in request:
+            elif b"/crash" not in request and not self.is_dying:
                 while request.startswith(b"PUT") and not request.endswith(b"end"):
                     request += connection.recv(1 << 20) or b"end"
                 connection.sendall(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: %d"
@@ -300,6 +301,12 @@ class CrashingPage(IsolationCase):
                 self.assertEqual(response.status, 200, request.get("method"))
                 backends.add(response.body)
         return backends
+
+    @unittest.skipIf(ENGINE != "nginx", "these mechanisms exist only in nginx")
+    def test_a_get_survives_a_retry_on_the_same_dying_backend(self):
+        self.serve(2)
+        self.servers[0].is_dying = True
+        self.assertEqual([self.cluster.get(SHOP).status for _ in range(20)], 20 * [200])
 
     def test_other_pages_keep_working(self):
         if ENGINE == "caddy":  # It logs the causes of errors only beside a log with such a name.

@@ -87,6 +87,8 @@ class FrameWriter {
                 map(whole, &FrameWriter::is_way);
             } else if (whole.starts_with(nginx_certificate_map)) {
                 map(whole, &FrameWriter::is_copy);
+            } else if (whole == std::string(nginx_replicas_map) + " {") {
+                replicas();
             } else if (const auto domain = word_between(line, "server_name ", ";");
                        domain && is_short_domain(*domain)) {
                 frame_.domains.push_back(*domain);
@@ -141,6 +143,20 @@ class FrameWriter {
             const std::string_view domain = take_word(line);
             if (is_map_keyword(domain) || !is_short_domain(domain) || !line.ends_with(';') ||
                 !(this->*taken)(head, line.substr(0, line.size() - 1)))
+                frame_.text.append(whole).append("\n");
+        }
+    }
+
+    /// Writes the map as if it were empty, since its entries follow from the numbers of servers.
+    void replicas() {
+        frame_.text.append(nginx_no_replicas).append("\n");
+        while (!rest_.empty()) {
+            const std::string_view whole = take_line(rest_);
+            if (whole == "}") return;
+            if (unindented(whole) == "volatile;") continue;
+            std::string_view name = word_between(unindented(whole), "", " 1;").value_or("");
+            if (skip(name, R"("~^\Q)") && name.ends_with(R"(\E$")")) name.remove_suffix(4);
+            if (!service::Name::parse(without_padding(without_upstream_suffix(name))))
                 frame_.text.append(whole).append("\n");
         }
     }

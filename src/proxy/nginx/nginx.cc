@@ -119,7 +119,7 @@ class Renderer {
         write_reading_guide(text_);
         write_variables(text_, options_, plain_domains_);
         write_request_maps(text_);
-        write_retry_map(text_);
+        write_retry_maps(text_, table_, upstream_names_);
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_);

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/input_note.h"
+#include "proxy/nginx/domains.h"
 #include "service/application/metadata.h"
 #include "text/json.h"
 
@@ -47,6 +48,11 @@ std::string nginx_pattern(std::string_view text) {
         pattern += c;
     }
     return pattern;
+}
+
+std::string nginx_name_key(const std::string& name) {
+    // nginx rejects a plain key that does not fit into the map's hash bucket.
+    return name.size() <= domain_bytes_in_default_bucket ? name : R"("~^\Q)" + name + R"(\E$")";
 }
 
 std::string nginx_time(Duration duration) {

@@ -30,6 +30,9 @@ namespace scrimp::proxy {
     return is_map_keyword(domain) ? "\\" + domain : domain;
 }
 
+/// The name of an upstream as the key of a map.
+[[nodiscard]] std::string nginx_name_key(const std::string& name);
+
 /// Rounds up to milliseconds, since zero has another meaning.
 [[nodiscard]] std::string nginx_time(Duration duration);
 

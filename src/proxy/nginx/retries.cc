@@ -1,11 +1,14 @@
 #include "proxy/nginx/retries.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "proxy/generator/concurrency.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/location.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/servers.h"
@@ -30,6 +33,21 @@ void write_unpooled_upstream(Text& text, const RenderOptions& options, const std
     text.open("upstream " + name);
     write_its_servers();
     if (nginx_version(options) >= nginx_keeping_by_default) text.line("keepalive 0;");
+    text.close();
+}
+
+void write_replicas(Text& text, const service::RoutingTable& table,
+                    const std::vector<std::string>& names) {
+    const auto has_replicas = [](const service::Route& route) {
+        return route.upstreams.size() > 1 && forwards_http(route.application);
+    };
+    if (std::ranges::none_of(table.routes, has_replicas)) return text.line(nginx_no_replicas);
+    text.open(nginx_replicas_map);
+    text.line("volatile;");
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        if (has_replicas(table.routes[i]))
+            text.line(fmt::format("{} 1;", nginx_name_key(nginx_retry_target(names[i]))));
+    }
     text.close();
 }
 
@@ -75,14 +93,16 @@ void write_retry_upstream(Text& text, const RenderOptions& options, std::string_
     write_retry_upstream(text, options, name, [&] { write_backends(text, route, policy); });
 }
 
-void write_retry_map(Text& text) {
+void write_retry_maps(Text& text, const service::RoutingTable& table,
+                      const std::vector<std::string>& names) {
+    write_replicas(text, table, names);
     write_nginx_variable(text, "scrimp_retry_in", "");
     write_nginx_variable(text, "scrimp_give_up_in", nginx_unavailable_location({}));
     write_nginx_variable(text, "scrimp_detours", "");
     text.line("# The location in which a failed request goes on.");
-    // An example of the source is "A, B : C|0, 0 : 0.1|@scrimp_retries|502, 502 : 502|GET 0, 0 :
-    // 9". A colon stands before each retry.
-    text.open(R"(map "$upstream_addr|$upstream_response_time|$scrimp_retry_in|$upstream_status|)"
+    // An example of the source is "A, B : C|1|@scrimp_retries|502, 502 : 502|GET 0, 0 : 9".
+    // A colon stands before each retry.
+    text.open(R"(map "$upstream_addr|$scrimp_has_replicas|$scrimp_retry_in|$upstream_status|)"
               R"($request_method $upstream_bytes_sent$scrimp_detours" $scrimp_on_failure)");
     text.line("volatile;");
     text.line("default $scrimp_retry_in;");
@@ -94,8 +114,8 @@ void write_retry_map(Text& text) {
     const std::string methods = fmt::format("{}", fmt::join(repeatable_methods, "|"));
     rule("The backend has received the request, and has timed out.", "504[|].* [1-9][0-9]*:*$",
          "$scrimp_give_up_in");
-    rule("The node has closed the connection to a hung backend, and the retry went there too.",
-         R"(^([^ ]+) : \1[|][^|]*(?:[1-9]0*[.]|[.][5-9]).*[|](?:GET|HEAD) )", "$scrimp_retry_in");
+    rule("The retry went to the same dying or hung backend, although there is another one.",
+         R"(^([^ ]+) : \1[|]1[|].*[|](?:GET|HEAD) )", "$scrimp_retry_in");
     rule("Many backends have left. The location for uploads tries all of the others.",
          fmt::format("@scrimp_retries(?<scrimp_place>[^|]*)[|].*[|](?:POST|PATCH|{}) "
                      "(?:[0, ]*:){{{}}}[0, ]*$",

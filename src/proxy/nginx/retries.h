@@ -17,6 +17,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/generator.h"
 #include "service/routing/routing_table.h"
@@ -48,8 +49,16 @@ void write_retry_in(Text& text, std::string_view next);
 /// Like write_retry_in(), but also retries status 500. It includes the timeouts for connecting.
 void write_error_retry(Text& text, std::string_view next, const service::Options& options);
 
-/// Writes to the http block the map that decides whether a failed request is retried.
-void write_retry_map(Text& text);
+/// The head of the map that lists the upstreams for retries that have more than one backend.
+inline constexpr std::string_view nginx_replicas_map = "map $proxy_host $scrimp_has_replicas";
+/// Replaces that map if it would be empty, because each map slows down a reload.
+inline constexpr std::string_view nginx_no_replicas =
+    "split_clients '' $scrimp_has_replicas { * ''; }";
+
+/// Writes to the http block the maps that decide whether a failed request is retried. `names` has
+/// the upstream of each route.
+void write_retry_maps(Text& text, const service::RoutingTable& table,
+                      const std::vector<std::string>& names);
 
 /// Writes to the first location of a place. `page` is its own error page, if it has one. `detours`
 /// counts the changes of location that its requests need in addition to the usual ones.
