@@ -55,6 +55,8 @@ inline constexpr auto option_examples = std::to_array<OptionExample>({
     {option_group::requests, "hsts", "", "--no-hsts"},
     {option_group::requests, "security-headers", "", "--no-security-headers"},
     {option_group::requests, "underscore-headers", "", "--underscore-headers"},
+    {option_group::requests, "cache", "", "--cache"},
+    {option_group::requests, "cache-lifetime", "10s"},
     {option_group::requests, "error-page", "FILE", "--error-page /srv/www/error.html"},
     {option_group::requests, "maintenance-page", "FILE", "--maintenance-page /srv/www/error.html"},
     {option_group::target, "name", "shop"},

@@ -283,6 +283,7 @@ Result<void> LiveConfig::take(Everything&& all) {
     balancer.policy.passthrough_fault = in_use.passthrough_fault;
     balancer.policy.rejects_underscore_headers = in_use.rejects_underscore_headers;
     balancer.policy.holds_requests = in_use.holds_requests;
+    balancer.policy.has_cache = in_use.has_cache;
     balancer.policy.http_ports = in_use.http_ports;
     balancer.policy.port_without_grpc = in_use.port_without_grpc;
     keep_private_paths(balancer.policy, in_use);

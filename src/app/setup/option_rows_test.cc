@@ -69,6 +69,7 @@ Json largest_values() {
             {"body-limit", "1024g"},
             {"connect-timeout", "1m"},
             {"read-timeout", "24h"},
+            {"cache-lifetime", "24h"},
             {"send-timeout", "24h"},
             {"allow", most_networks(1)},
             {"deny", most_networks(1)},

@@ -140,9 +140,7 @@ constexpr auto foreign_option_rows = std::to_array<ForeignOption>({
                        "Scrimp LB cannot rewrite URLs by a pattern. It can remove a "
                        "path prefix (strip-prefix) and redirect exact paths:\n"
                        "$ scrimplb set {site} redirects /old=/new")),
-    dropped("cache|caching|cache-assets|proxy-cache",
-            "Scrimp LB does not cache responses. It can tell browsers to do so:\n"
-            "$ scrimplb set {site} response-headers Cache-Control=max-age=3600"),
+    renamed("caching|cache-assets|proxy-cache", "cache", ""),
     dropped("php|php-fastcgi|fastcgi|fastcgi-pass",
             "Scrimp LB does not run PHP. Run the application in Apache or FrankenPHP, and serve "
             "its port."),

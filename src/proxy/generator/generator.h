@@ -115,6 +115,8 @@ struct RenderOptions {
     bool uses_ca_directory = false;
     /// nginx's generator sets this itself if a site has `underscore-headers`.
     bool removes_look_alikes = false;
+    /// nginx's generator sets this itself for the servers behind the cache (proxy/nginx/cache.h).
+    bool is_cache_origin = false;
     friend bool operator==(const RenderOptions&, const RenderOptions&) = default;
 };
 
@@ -181,6 +183,13 @@ struct ExtraFile {
     /// The proxy reads it when it checks the text. Such a file has no secrets.
     bool is_checked = false;
     friend bool operator==(const ExtraFile&, const ExtraFile&) = default;
+};
+
+struct CacheFiles {
+    std::string directory{};  ///< Contains the copies.
+    /// The proxy stores no copies while this file exists. It is empty if the node has no directory
+    /// that the proxy can read.
+    std::string pause_file{};
 };
 
 /// For so long after a proxy has confirmed a generation, its old workers may accept connections.
@@ -260,6 +269,8 @@ struct Generator {
     bool confuses_underscores = false;
     /// The proxy enables TCP keepalive only towards the backends of WebSockets and event streams.
     bool marks_long_lived = false;
+    /// Null unless the text implements Route::cache, which also needs an `http-port`.
+    CacheFiles (*cache_files)(const RenderOptions&) = nullptr;
 };
 
 // Replaces {candidate} and {target} in a proxy's commands, and names the files beside the target.

@@ -91,6 +91,23 @@ bool read_route(std::string_view line, service::RoutingTable& table) {
     return true;
 }
 
+/// Reads "EPOCH" or "EPOCH failing".
+bool read_cache(std::string_view line, service::RouteCache& cache) {
+    cache.is_failing = line.ends_with(" failing");
+    return read_number(take_word(line), cache.epoch);
+}
+
+/// Reads "EPOCH [APPLICATION]".
+bool read_offline(std::string_view line, service::RoutingTable& table) {
+    service::RouteCache cache{.is_offline = true};
+    if (!read_number(take_word(line), cache.epoch)) return false;
+    auto application = read_application(line);
+    if (!application) return false;
+    table.offline.push_back(
+        {.application = *std::move(application), .upstreams = {}, .cache = cache});
+    return true;
+}
+
 /// The certificates of a note, line by line.
 struct NotedCertificates {
     std::vector<Certificate> all{};
@@ -140,6 +157,9 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         (key == "held" ? table.routes.back().is_held : table.routes.back().is_login_held) = true;
         return true;
     }
+    if (key == "cache")
+        return !table.routes.empty() && read_cache(value, table.routes.back().cache);
+    if (key == "offline") return read_offline(value, table);
     if (key == "closed") {
         auto application = read_application(value);
         if (!application) return false;
@@ -209,6 +229,12 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
         if (const std::string login = login_note(route); !login.empty()) add("login ", login);
         if (route.is_held) add("held", "");
         if (route.is_login_held) add("login-held", "");
+        if (const service::RouteCache& cache = route.cache; cache.epoch != 0)
+            add("cache ", fmt::format("{}{}", cache.epoch, cache.is_failing ? " failing" : ""));
+    }
+    for (const service::Route& route : table.offline) {
+        add("offline ",
+            fmt::format("{} {}", route.cache.epoch, service::render_list({route.application})));
     }
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));

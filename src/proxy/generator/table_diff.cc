@@ -73,7 +73,8 @@ std::string described(const service::Route* before, const service::Route* after)
     if (after == nullptr) return "gone";
     if (before == nullptr) return "new, " + counted(after->upstreams.size(), "upstream");
     if (before->upstreams == after->upstreams) {
-        if (before->is_held == after->is_held) return {};
+        if (before->is_held == after->is_held)
+            return before->cache.epoch == after->cache.epoch ? "" : "the cache starts empty";
         return after->is_held ? "requests wait for a deployment" : "requests no longer wait";
     }
     std::string line;

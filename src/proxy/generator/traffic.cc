@@ -78,6 +78,7 @@ struct TrafficMeter::Counts {
     std::uint64_t client_errors = 0;
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;
+    std::uint64_t cached = 0;
     bool ended_well = false;
     std::int64_t step = 0;                           ///< The latest one with a request.
     std::array<TrafficStep, traffic_steps> steps{};  ///< Each at its number modulo their count.
@@ -113,6 +114,7 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     Counts& counts = *counts_;
     counts.client_errors += served.client_errors;
     counts.bytes += served.bytes;
+    counts.cached += served.cached;
     if (served.requests == 0) return;
     counts.advance(step_at(now));
     counts.requests += served.requests;
@@ -143,6 +145,7 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     figures.client_errors = counts.client_errors;
     figures.bytes = counts.bytes;
     figures.timed = counts.timed;
+    figures.cached = counts.cached;
     const std::int64_t step = step_at(now);
     for (std::size_t i = 0; i < figures.steps.size(); ++i) {
         figures.steps[i] = counts.step_of(step - static_cast<std::int64_t>(traffic_steps - 1 - i));

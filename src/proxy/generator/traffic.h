@@ -32,6 +32,7 @@ struct ServedRequests {
     bool is_mean = false;             ///< The latency is a mean, which tells no percentile.
     std::uint64_t client_errors = 0;  ///< Responses with a status of 4xx.
     std::uint64_t bytes = 0;          ///< Sent to clients.
+    std::uint64_t cached = 0;         ///< Responses that came from the proxy's cache.
 };
 
 /// One request with this HTTP status. 0 and 499 say that the client has gone, 504 that the proxy
@@ -65,6 +66,7 @@ struct TrafficFigures {
     std::uint64_t client_errors = 0;
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;  ///< The requests that `latencies` covers.
+    std::uint64_t cached = 0;
     friend bool operator==(const TrafficFigures&, const TrafficFigures&) = default;
 };
 

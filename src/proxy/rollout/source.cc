@@ -29,6 +29,7 @@ service::RoutingTable Source::to_table() const {
     copy.routes.reserve(routes.size());
     for (const service::Route* route : routes) copy.routes.push_back(*route);
     copy.closed = closed;
+    copy.offline = table->offline;
     copy.has_closed_guards =
         table->has_closed_guards ||
         std::ranges::any_of(table->routes, [this](const service::Route& route) {

@@ -321,6 +321,18 @@ inline constexpr std::tuple option_rows = {
               "always forward [request headers with an underscore](requests.md#request-headers), "
               "such as `api_key`",
               "false"},
+    OptionRow{option_key::cache, &Options::cache, codec::flag, option_role::tuning, Since{8},
+              Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
+              Shown::All,
+              "keep [copies of public pages](cache.md) on the balancer, and serve them also while "
+              "no backend works",
+              "false"},
+    OptionRow{option_key::cache_lifetime, &Options::cache_lifetime, codec::silence,
+              option_role::tuning, Since{8},
+              Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
+              Shown::All,
+              "[cache](cache.md) public pages for this time if the application sets no lifetime; "
+              "implies `cache`"},
 };
 
 /// Calls `visit` with each row, in order.

@@ -145,6 +145,9 @@ struct Options {
     std::optional<std::uint32_t> concurrency_limit{};
     std::optional<bool> backend_keepalive{};  ///< If false, each request has its own connection.
     std::optional<bool> underscore_headers{};
+    std::optional<bool> cache{};
+    /// How long a public page stays fresh if its application does not say. It implies `cache`.
+    std::optional<Duration> cache_lifetime{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -227,6 +230,8 @@ inline constexpr std::string_view standby = "standby";
 inline constexpr std::string_view concurrency_limit = "concurrency-limit";
 inline constexpr std::string_view backend_keepalive = "backend-keepalive";
 inline constexpr std::string_view underscore_headers = "underscore-headers";
+inline constexpr std::string_view cache = "cache";
+inline constexpr std::string_view cache_lifetime = "cache-lifetime";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -189,9 +189,9 @@ bool can_hold_requests(const Application& application) {
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                         const Application& application) {
     const auto& [protocols, ports, lacks, unheeded, http_ports, port_without_grpc,
-                 passthrough_fault, rejects_underscore_headers, holds_requests, device_networks,
-                 overrides, spoken, weights, maintenance_page, private_paths, private_directories,
-                 engine_addresses] = policy;
+                 passthrough_fault, rejects_underscore_headers, holds_requests, has_cache,
+                 device_networks, overrides, spoken, weights, maintenance_page, private_paths,
+                 private_directories, engine_addresses] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
         return "protocol: " + name_text(application.protocol) +
                " is not supported by this balancer; supported-protocols lists " + listed(protocols);

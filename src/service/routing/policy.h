@@ -48,6 +48,7 @@ struct RoutingPolicy {
     bool rejects_underscore_headers = false;
     /// Whether the proxy can make requests wait while a deployment restarts their application.
     bool holds_requests = false;
+    bool has_cache = false;  ///< Whether the proxy implements the option `cache`.
     /// Where other members may have devices without a node. Empty: nowhere.
     std::vector<Network> device_networks{};
     /// Options that replace announced ones, by the application's folded name or by a domain. So are

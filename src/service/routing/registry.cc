@@ -199,6 +199,7 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     state.table.closed = sorted_unique(routing.closed);
     state.sites.merge(routing.records, [](const std::string&) { return false; });
     state.failovers.restore(now, routing.failovers);
+    state.caches.restore(routing.caches);
     state.lost_guards = routing.lost_guards;
     if (state.lost_guards) {
         state.served_before_loss =

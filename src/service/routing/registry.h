@@ -127,6 +127,9 @@ class Registry {
     /// Forgets the sites and rules of an application or a domain (is_called()) that no living
     /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
     bool release(Instant now, std::string_view subject);
+    /// Makes the cached copies of `subject` (is_called()) unreachable, as far as `member` may
+    /// announce its sites. An empty name is this balancer's. Returns the number of emptied routes.
+    std::size_t purge(Instant now, std::string_view subject, const std::string& member);
     /// Ends the protection of lost_guards.h, so the announced guards apply again.
     void accept_lost_guards(Instant now);
     /// Takes the machines that an operator has removed with `force-leave`, each with a Unix time.

@@ -33,6 +33,7 @@ struct TableBuild {
     std::deque<std::string> names{};
     std::set<std::string> used_rules{};
     std::vector<Failovers::Candidate> candidates{};
+    std::vector<CacheCandidate> targets{};
 };
 
 /// The parsed form of a list. It is reused for as long as someone, such as an Exchange, holds the
@@ -74,6 +75,7 @@ struct Registry::State {
     Ties ties;
     SlowUpstreams slow;
     Failovers failovers;
+    SiteCaches caches;
     std::vector<SiteRecord> vacant;
     std::map<std::string, std::int64_t> forgotten;
     std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.
@@ -145,6 +147,13 @@ struct Registry::State {
     void end_changes();
     /// Clears the changes of `subject` that no member's application receives.
     bool release_changes(std::string_view subject);
+
+    // registry_caches.cc
+    void settle_caches(RoutingTable& next, TableBuild& build);
+    /// Whether all of the application's sites have lost their backends, and not to a maintenance.
+    [[nodiscard]] bool is_vacant(const Application& application) const;
+    /// Whether a vacant application can still be cached after the latest rules and option changes.
+    [[nodiscard]] bool stays_public(const RoutingTable& next, const Application& application) const;
 
     // registry_failovers.cc
     /// Decides between primaries and standbys, once `build` has all backends.

@@ -85,6 +85,14 @@ void close_conflicts(RoutingTable& table, const OptionChanges& changes) {
     }
 }
 
+TargetHealth cache_health(const Condition& announced, Availability state) {
+    using enum TargetHealth;
+    if (state == Availability::Healthy) return Healthy;
+    if (state == Availability::Initial) return Starting;
+    const bool is_planned = state == Availability::Draining || state == Availability::Maintenance;
+    return is_planned && !is_node_stopping(announced) ? TakenOut : Failing;
+}
+
 }  // namespace
 
 void Registry::State::await_end(const AdmissionDecision& gate) {
@@ -135,6 +143,7 @@ void Registry::State::rebuild() {
         return !is_stream(site.application.protocol) &&
                !has_place(next, site.application, site.application.domains.front());
     });
+    settle_caches(next, build);
     find_unused_rules(build.used_rules);
     report(build.refusals.take());
     const bool has_closed_guards = std::ranges::any_of(next.closed, [this](const auto& place) {
@@ -142,10 +151,11 @@ void Registry::State::rebuild() {
                                    [this](const SiteKey& site) { return sites.has_rule(site); });
     });
     if (std::exchange(table.has_closed_guards, has_closed_guards) == has_closed_guards &&
-        next.routes == table.routes && next.closed == table.closed)
+        next.routes == table.routes && next.closed == table.closed && next.offline == table.offline)
         return;
     table.routes = std::move(next.routes);
     table.closed = std::move(next.closed);
+    table.offline = std::move(next.offline);
     ++table.revision;
     table_changed = true;
     if (accept_changes()) schedule_rebuild(latest);  // A rival may have taken over its site.
@@ -402,6 +412,7 @@ void Registry::State::collect_application(const std::string& name, const Announc
     fitness.can_hold =
         is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
     build.builder.add(*routed, member, endpoint, fitness);
+    build.targets.push_back({routed, &member, endpoint, cache_health(counts, fitness.state)});
 }
 
 bool Registry::State::keeps_as_slow(const std::string& name, const Application& application,
@@ -564,7 +575,8 @@ RoutingMemory Registry::memory() const {
     return {.closed = state_->table.closed,
             .records = state_->sites.records(),
             .failovers = state_->failovers.records(),
-            .lost_guards = state_->lost_guards};
+            .lost_guards = state_->lost_guards,
+            .caches = state_->caches.records()};
 }
 
 void Registry::accept_lost_guards(Instant now) {
@@ -587,7 +599,7 @@ const std::vector<std::string>& Registry::weakened_sites() const {
 
 std::uint64_t Registry::records_revision() const {
     return state_->sites.revision() + state_->ties.revision() + state_->failovers.revision() +
-           state_->policy_revision;
+           state_->caches.revision() + state_->policy_revision;
 }
 
 const std::vector<SiteRecord>& Registry::vacant_sites() const {

@@ -18,6 +18,7 @@
 #include "service/application/folder_prefix.h"
 #include "service/application/local.h"
 #include "service/routing/places.h"
+#include "service/routing/site_caches.h"
 #include "service/routing/site_memory.h"
 #include "service/routing/ties.h"
 
@@ -751,20 +752,23 @@ void RouteBuilder::take_local_path(Application& routed, const Share& share) {
     if (has_one) routed.application_port = discard_port;
 }
 
-/// The place of a route without upstreams. It has the maintenance page if an operator has taken all
-/// of its backends out, and at least one for maintenance.
-Application RouteBuilder::closed_place(const Route& route, const Share& share) const {
-    Application place = place_of(route.application);
+/// Whether an operator has taken all backends out, and at least one for maintenance.
+bool RouteBuilder::is_in_maintenance(const Share& share) {
     const auto count = [&share](Availability state) {
         return std::ranges::count(share.claims, state,
                                   [](const Claim& claim) { return claim.fitness.state; });
     };
     const auto in_maintenance = count(Availability::Maintenance);
-    const bool is_planned = in_maintenance > 0 && in_maintenance + count(Availability::Draining) ==
-                                                      std::ssize(share.claims);
+    return in_maintenance > 0 &&
+           in_maintenance + count(Availability::Draining) == std::ssize(share.claims);
+}
+
+/// The place of a route without upstreams. It has the maintenance page during a maintenance.
+Application RouteBuilder::closed_place(const Route& route, const Share& share) const {
+    Application place = place_of(route.application);
     const std::string& own = route.application.options->maintenance_page;
     const std::string& page = own.empty() ? policy_.maintenance_page : own;
-    if (is_planned && !page.empty()) {
+    if (is_in_maintenance(share) && !page.empty()) {
         place.options = SharedOptions(Options{.paths = place.options->paths,
                                               .error_page = page,
                                               .plain_http = place.options->plain_http});
@@ -819,6 +823,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
         }
         if (!route.upstreams.empty()) return;
         if (!is_stream(application.protocol)) table.closed.push_back(closed_place(route, share));
+        if (is_cacheable(application) && !is_in_maintenance(share)) table.offline.push_back(route);
         routes.pop_back();
     };
     for (const auto& [application, its_pools] : winners) {

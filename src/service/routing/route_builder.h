@@ -84,7 +84,7 @@ class RouteBuilder {
     [[nodiscard]] std::span<const Application* const> refused() const { return refused_; }
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
-    /// table; `sheet` collects the refusals.
+    /// table; `sheet` collects the refusals. `offline` is the input for SiteCaches::update().
     [[nodiscard]] RoutingTable build(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
                                      RefusalList& sheet);
 
@@ -134,6 +134,7 @@ class RouteBuilder {
     [[nodiscard]] std::vector<Pool> rank(std::span<const Route> held);
     [[nodiscard]] std::vector<Application> places_left(const PlaceTable& allotment,
                                                        const RoutingTable& held) const;
+    [[nodiscard]] static bool is_in_maintenance(const Share& share);
     [[nodiscard]] Application closed_place(const Route& route, const Share& share) const;
     static void fill(Route& route, const Share& share, OnAllUnhealthy on_all_unhealthy,
                      RefusalList& sheet);

@@ -33,6 +33,15 @@ struct LoginTls {
     friend auto operator<=>(const LoginTls&, const LoginTls&) = default;
 };
 
+/// How the proxy caches the responses of a route (service/routing/site_caches.h).
+struct RouteCache {
+    /// Part of the key of every copy, so a new epoch hides all older copies. Zero means no cache.
+    std::uint64_t epoch = 0;
+    bool is_failing = false;  ///< No backend is healthy, so a request for a copy does not wait.
+    bool is_offline = false;  ///< There is no backend at all.
+    friend auto operator<=>(const RouteCache&, const RouteCache&) = default;
+};
+
 struct Route {
     Application application;
     std::vector<Upstream> upstreams;  ///< Sorted, unique, at least one.
@@ -51,6 +60,7 @@ struct Route {
     bool is_login_held = false;
     /// The path has targets of its own, so those of the site around it receive no requests.
     bool has_own_targets = false;
+    RouteCache cache{};
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 
@@ -64,6 +74,8 @@ struct RoutingTable {
     /// A closed site has a guard. The proxy's configuration notes that, so that a balancer which
     /// has lost its state does not reopen the site without the guard.
     bool has_closed_guards = false;
+    /// The sites among `closed` whose cached copies are still served. They have no upstreams.
+    std::vector<Route> offline{};
 };
 
 }  // namespace scrimp::service

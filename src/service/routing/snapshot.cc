@@ -12,6 +12,7 @@
 #include "base/ascii.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/routing/cache_records.h"
 #include "service/routing/change_records.h"
 #include "service/routing/places.h"
 #include "service/routing/site_records.h"
@@ -123,6 +124,7 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
             !changes->is_array() || changes->size() > routing.records.changes.size();
     routing.is_incomplete = unreadable > 0;
     routing.failovers = read_failovers(memory);
+    routing.caches = read_cache_records(memory);
     for (const Json& entry : list_at(memory, "file-values")) {
         if (auto value = read_struct<FileValue>(entry))
             routing.file_values.push_back(*std::move(value));
@@ -210,6 +212,7 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     if (!routing.closed.empty()) memory["closed"] = closed_to_json(routing.closed);
     write_site_records(memory, routing.records);
     write_failovers(memory, routing.failovers);
+    write_cache_records(memory, routing.caches);
     if (routing.lost_guards) memory["lost-guards"] = struct_json(*routing.lost_guards);
     for (const FileValue& each : routing.file_values)
         memory["file-values"].push_back(struct_json(each));
@@ -273,8 +276,9 @@ ListTexts lists_of(const std::vector<SnapshotMember>& members) {
 }
 
 RoutingTable without_secrets(RoutingTable table) {
-    for (Route& route : table.routes) {
-        route.application.options = SharedOptions(without_secrets(*route.application.options));
+    for (auto* const routes : {&table.routes, &table.offline}) {
+        for (Route& route : *routes)
+            route.application.options = SharedOptions(without_secrets(*route.application.options));
     }
     return table;
 }

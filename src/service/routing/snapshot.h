@@ -31,6 +31,7 @@
 #include "service/routing/failover_record.h"
 #include "service/routing/lost_guards.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_caches.h"
 #include "service/routing/site_memory.h"
 
 namespace scrimp::service {
@@ -64,6 +65,7 @@ struct RoutingMemory {
     std::vector<FileValue> file_values{};  ///< See ChangeRecorder::values().
     bool lacks_changes = false;  ///< Stored changes could not be read, or there is no file.
     std::optional<LostGuards> lost_guards{};
+    CacheRecords caches{};
 };
 
 /// Both are empty in a snapshot of an earlier version.

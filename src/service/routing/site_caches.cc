@@ -1,0 +1,191 @@
+#include "service/routing/site_caches.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "service/application/access_control.h"
+#include "service/routing/places.h"
+#include "service/routing/policy.h"
+#include "service/routing/site_memory.h"
+
+namespace scrimp::service {
+namespace {
+
+/// Epochs follow the wall clock, so that a balancer that has lost its state does not repeat one.
+constexpr std::uint64_t epochs_per_second = 1000;
+
+Application record_key(Application application) {
+    Options options = *application.options;
+    options.application_host.clear();
+    options.application_socket.clear();
+    options.has_guarded_path = false;
+    application.options = SharedOptions(std::move(options));
+    application.application_port = discard_port;
+    return application;
+}
+
+const Name& name_of_target(const CacheCandidate& target) {
+    return target.application->name;
+}
+
+CachedTarget cached_target_of(const CacheCandidate& target) {
+    const std::string& socket = target.application->options->application_socket;
+    return {*target.member, socket.empty() ? target.endpoint.ip_text() : socket,
+            target.endpoint.port};
+}
+
+/// Returns the targets that are announced for the routed application. `all` is sorted by name.
+std::map<CachedTarget, const CacheCandidate*> targets_of(const Application& routed,
+                                                         std::span<const CacheCandidate> all) {
+    std::map<CachedTarget, const CacheCandidate*> found;
+    for (const CacheCandidate& each :
+         std::ranges::equal_range(all, routed.name, {}, name_of_target)) {
+        if (serving_path_length(*each.application, routed)) found[cached_target_of(each)] = &each;
+    }
+    return found;
+}
+
+/// Forgets all targets if one was drained or removed, so that the next healthy one begins an epoch.
+/// Ends the epoch at once if a backend has switched to another port.
+void notice_releases(const std::map<CachedTarget, const CacheCandidate*>& announced,
+                     const SiteCaches::Present& present, CacheRecord& record) {
+    bool is_outdated = false;
+    for (const CachedTarget& known : record.targets) {
+        if (const auto found = announced.find(known); found != announced.end()) {
+            is_outdated |= found->second->health == TargetHealth::TakenOut;
+            continue;
+        }
+        if (!present.is_member(known.member)) continue;
+        is_outdated = true;
+        for (const auto& [other, target] : announced) {
+            const bool has_other_port = other.port != known.port && other.port != discard_port;
+            if (other.member == known.member && has_other_port && !record.targets.contains(other))
+                record.epoch = 0;
+        }
+    }
+    if (is_outdated) record.targets.clear();
+}
+
+std::set<std::string> guarded_paths_of(const RoutingTable& table, const Name& name) {
+    const auto name_of_route = [](const Route& route) -> const Name& {
+        return route.application.name;
+    };
+    std::set<std::string> paths;
+    for (const Route& route : std::ranges::equal_range(table.routes, name, {}, name_of_route)) {
+        const Options& options = *route.application.options;
+        if (has_guard(options)) paths.insert(options.paths.begin(), options.paths.end());
+    }
+    return paths;
+}
+
+bool is_closed(const RoutingTable& table, const Application& application) {
+    const auto closed =
+        std::ranges::equal_range(table.closed, application.name, {}, &Application::name);
+    return std::ranges::all_of(split_by_site(application), [&closed](const Application& site) {
+        return std::ranges::any_of(closed, [&site](const Application& each) {
+            return is_at(each, site.listen_port, site.domains.front(), paths_of(site).front());
+        });
+    });
+}
+
+}  // namespace
+
+bool wants_cache(const Options& options) {
+    return options.cache.value_or(options.cache_lifetime.has_value());
+}
+
+bool is_cacheable(const Application& application) {
+    return wants_cache(*application.options) && can_hold_requests(application) &&
+           !is_grpc(application.protocol) && !has_guard(*application.options);
+}
+
+bool has_caches(const RoutingTable& table) {
+    const auto has_cache = [](const Route& route) { return route.cache.epoch != 0; };
+    return !table.offline.empty() || std::ranges::any_of(table.routes, has_cache);
+}
+
+RoutingTable with_offline_routes(RoutingTable table) {
+    for (Route& route : std::exchange(table.offline, {})) {
+        route.upstreams = {{"", *parse_ip("127.0.0.1", discard_port)}};
+        table.routes.push_back(std::move(route));
+    }
+    return table;
+}
+
+void SiteCaches::restore(CacheRecords records) {
+    records_ = std::move(records);
+    for (const auto& [application, record] : records_)
+        latest_epoch_ = std::max(latest_epoch_, record.epoch);
+}
+
+void SiteCaches::follow_route(Route& route, const RoutingTable& table,
+                              std::span<const CacheCandidate> targets, const Present& present,
+                              CacheRecord& record) {
+    const auto announced = targets_of(route.application, targets);
+    notice_releases(announced, present, record);
+    std::set<CachedTarget> current;
+    bool has_new_version = false;
+    bool has_healthy = false;
+    route.cache.is_failing = true;
+    for (const auto& [identity, target] : announced) {
+        const bool is_routed = std::ranges::any_of(route.upstreams, [&](const Upstream& each) {
+            return each.member_name == identity.member && each.endpoint == target->endpoint;
+        });
+        const bool is_known = record.targets.contains(identity);
+        if (target->health != TargetHealth::TakenOut && (is_routed || is_known))
+            current.insert(identity);
+        if (!is_routed) continue;
+        has_healthy |= target->health == TargetHealth::Healthy;
+        has_new_version |= target->health == TargetHealth::Healthy && !is_known;
+        route.cache.is_failing &= target->health == TargetHealth::Failing;
+    }
+    route.cache.is_failing &= !route.is_held;
+    std::set<std::string> guarded = guarded_paths_of(table, route.application.name);
+    const bool has_new_guard = !std::ranges::includes(record.guarded_paths, guarded);
+    // During an outage, a guarded path may be closed, which hides its guard.
+    if (has_new_guard || has_healthy) record.guarded_paths = std::move(guarded);
+    if (record.epoch == 0 || has_new_version || has_new_guard) {
+        const auto now = static_cast<std::uint64_t>(present.now);
+        record.epoch = latest_epoch_ = std::max(latest_epoch_ + 1, now * epochs_per_second);
+        record.targets = std::move(current);
+    }
+    route.cache.epoch = record.epoch;
+}
+
+void SiteCaches::update(RoutingTable& table, std::vector<CacheCandidate> targets,
+                        const Present& present) {
+    std::set<Application> unserved;
+    for (Route& route : std::exchange(table.offline, {}))
+        unserved.insert(record_key(std::move(route.application)));
+    if (records_.empty() && std::ranges::none_of(table.routes, is_cacheable, &Route::application))
+        return;
+    std::ranges::sort(targets, {}, name_of_target);
+    CacheRecords next;
+    for (Route& route : table.routes) {
+        if (!is_cacheable(route.application)) continue;
+        const Application key = record_key(route.application);
+        const auto known = records_.find(key);
+        CacheRecord& record = next[key] = known == records_.end() ? CacheRecord() : known->second;
+        follow_route(route, table, targets, present, record);
+    }
+    for (auto [application, record] : records_) {
+        if (!is_closed(table, application) || present.is_guarded(application)) continue;
+        notice_releases(targets_of(application, targets), present, record);
+        if (record.epoch == 0) continue;
+        if (unserved.contains(application) || present.is_away(application)) {
+            table.offline.push_back({.application = application,
+                                     .upstreams = {},
+                                     .cache = {.epoch = record.epoch, .is_offline = true}});
+        }
+        next.emplace(application, std::move(record));
+    }
+    if (next != records_) ++revision_;
+    records_ = std::move(next);
+}
+
+std::size_t SiteCaches::purge(const std::function<bool(const Application&)>& is_meant) {
+    ++revision_;
+    return std::erase_if(records_, [&is_meant](const auto& each) { return is_meant(each.first); });
+}
+
+}  // namespace scrimp::service

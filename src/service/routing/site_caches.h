@@ -1,0 +1,92 @@
+// Decides which cached copies a route may serve.
+//
+// The proxy cannot delete copies, so each cached route has an epoch that is part of their keys. A
+// new epoch begins when the route's options or domains change, when one of its paths gets a guard,
+// and when a healthy target may run another version: it is new, or a target was drained or removed.
+// A crash changes nothing, so the copies outlast an outage.
+//
+// Cost: none without cached routes, otherwise O(n log n) of the announced applications.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "service/routing/routing_table.h"
+
+namespace scrimp::service {
+
+/// Returns true if the options ask for a cache.
+[[nodiscard]] bool wants_cache(const Options& options);
+/// Returns true if the application asks for a cache, forwards HTTP, and has no guard.
+[[nodiscard]] bool is_cacheable(const Application& application);
+
+[[nodiscard]] bool has_caches(const RoutingTable& table);
+/// Returns the table as the proxy serves it. Each offline site is a route to a port without a
+/// server.
+[[nodiscard]] RoutingTable with_offline_routes(RoutingTable table);
+
+struct CachedTarget {
+    std::string member{};
+    std::string address{};  ///< An IP address, or the path of a socket.
+    std::uint16_t port = 0;
+    friend auto operator<=>(const CachedTarget&, const CachedTarget&) = default;
+};
+
+struct CacheRecord {
+    std::uint64_t epoch = 0;
+    std::set<CachedTarget> targets{};       ///< Those whose responses this epoch may contain.
+    std::set<std::string> guarded_paths{};  ///< Of the application's other routes.
+    friend bool operator==(const CacheRecord&, const CacheRecord&) = default;
+};
+
+/// The key is the route's application, without anything that describes a single backend.
+using CacheRecords = std::map<Application, CacheRecord>;
+
+enum class TargetHealth : std::uint8_t { Healthy, Starting, Failing, TakenOut };
+
+/// One application of one backend.
+struct CacheCandidate {
+    const Application* application;
+    const std::string* member;
+    Endpoint endpoint;
+    TargetHealth health;
+};
+
+class SiteCaches {
+  public:
+    struct Present {
+        std::int64_t now = 0;  ///< In Unix seconds.
+        std::function<bool(const std::string& member)> is_member;
+        /// Whether a guard is remembered for one of the application's sites.
+        std::function<bool(const Application&)> is_guarded;
+        /// Whether all backends of the application have left the cluster, and it is still public.
+        std::function<bool(const Application&)> is_away;
+    };
+
+    void restore(CacheRecords records);
+    /// Sets Route::cache. `table.offline` must contain the routes whose backends are announced but
+    /// unusable. It receives the routes that serve copies in their place.
+    void update(RoutingTable& table, std::vector<CacheCandidate> targets, const Present& present);
+    /// Ends the epochs of the routes that `is_meant` selects, and returns their number.
+    std::size_t purge(const std::function<bool(const Application&)>& is_meant);
+
+    [[nodiscard]] const CacheRecords& records() const { return records_; }
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+
+  private:
+    void follow_route(Route& route, const RoutingTable& table,
+                      std::span<const CacheCandidate> targets, const Present& present,
+                      CacheRecord& record);
+
+    CacheRecords records_;
+    std::uint64_t latest_epoch_ = 0;
+    std::uint64_t revision_ = 0;
+};
+
+}  // namespace scrimp::service

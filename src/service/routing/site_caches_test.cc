@@ -1,0 +1,162 @@
+#include "service/routing/site_caches.h"
+
+#include <gtest/gtest.h>
+
+#include "service/application/access_control.h"
+#include "service/queries/list_fixture_test.h"
+#include "service/queries/purge.h"
+#include "service/routing/registry.h"
+
+namespace scrimp::service {
+namespace {
+
+class CachedBlog : public testing::Test {
+  protected:
+    static Application blog(std::uint16_t port = 8080, Options options = {.cache = true}) {
+        Application application = make_applications("blog", 1).front();
+        application.application_port = port;
+        application.options = SharedOptions(std::move(options));
+        return application;
+    }
+
+    /// Describes what has become of the copies since the previous call.
+    std::string copies() {
+        now_ += std::chrono::seconds{1};
+        registry_->handle_deadline(now_);
+        const RoutingTable table = with_offline_routes(registry_->table());
+        const RouteCache cache = table.routes.empty() ? RouteCache() : table.routes[0].cache;
+        if (cache.epoch == 0) return "none";
+        EXPECT_GE(cache.epoch, epoch_);
+        return std::string(std::exchange(epoch_, cache.epoch) == cache.epoch ? "kept" : "new") +
+               (cache.is_failing ? ", failing" : "") + (cache.is_offline ? ", offline" : "");
+    }
+
+    std::string announce(const std::vector<Application>& applications,
+                         const Condition& condition = {}, const std::string& member = "b1") {
+        const Conditions conditions = sorted_conditions({{blog().name, condition}});
+        const auto metadata =
+            encode_metadata(Role::Backend, applications, {.conditions = conditions});
+        registry_->handle_event(now_, event_of(swim::Change::Updated, member,
+                                               "10.0.0." + member.substr(1), metadata->bytes));
+        return copies();
+    }
+
+    std::string lose(const std::string& member = "b1") {
+        registry_->handle_event(
+            now_, event_of(swim::Change::Failed, member, "10.0.0." + member.substr(1), {}));
+        return copies();
+    }
+
+    void SetUp() override {
+        registry_->handle_clock(now_, 1'800'000'000);
+        ASSERT_EQ(announce({blog()}), "new");
+    }
+
+    const Condition unhealthy_{Availability::Unhealthy, std::string(reason::refused)};
+    const RoutingPolicy policy_{.holds_requests = true, .has_cache = true};
+    std::unique_ptr<Registry> registry_ =
+        std::make_unique<Registry>(std::vector<std::uint16_t>(), policy_);
+    Instant now_{};
+    std::uint64_t epoch_ = 0;
+};
+
+TEST_F(CachedBlog, keeps_its_copies_through_crashes_and_restarts_of_the_node) {
+    EXPECT_EQ(announce({blog()}, unhealthy_), "kept, failing");
+    EXPECT_EQ(announce({blog()}), "kept");
+    EXPECT_EQ(announce({blog()}, {Availability::Draining, std::string(reason::node_stopping)}),
+              "kept, offline");
+    EXPECT_EQ(lose(), "kept, offline");
+    EXPECT_EQ(announce({blog()}), "kept");
+}
+
+TEST_F(CachedBlog, keeps_its_copies_while_its_container_is_stopped) {
+    EXPECT_EQ(announce({blog(discard_port)}, unhealthy_), "kept, offline");
+}
+
+TEST_F(CachedBlog, gets_new_copies_only_when_a_deployment_has_succeeded) {
+    EXPECT_EQ(announce({blog()}, deploying_condition(std::chrono::seconds{30})), "kept");
+    EXPECT_EQ(announce({blog()}, unhealthy_), "kept, failing");
+    EXPECT_EQ(announce({blog()}), "new");
+    EXPECT_EQ(announce({blog()}), "kept");
+}
+
+TEST_F(CachedBlog, gets_new_copies_at_once_with_another_port_or_other_options) {
+    EXPECT_EQ(announce({blog(8081)}, unhealthy_), "new, failing");
+    EXPECT_EQ(announce({blog(8081, {.hsts = false, .cache = true})}), "new");
+}
+
+TEST_F(CachedBlog, gets_new_copies_when_a_backend_joins_or_is_drained_but_not_when_one_dies) {
+    EXPECT_EQ(announce({blog()}, {}, "b2"), "new");
+    EXPECT_EQ(lose("b2"), "kept");
+    EXPECT_EQ(announce({blog()}, {}, "b2"), "kept");
+    EXPECT_EQ(announce({blog()}, {Availability::Draining, std::string(reason::draining)}), "new");
+}
+
+TEST_F(CachedBlog, has_no_copies_behind_a_guard_or_after_it) {
+    Options guarded{.cache = true};
+    refuse_everybody(guarded);
+    EXPECT_EQ(announce({blog(discard_port, guarded)}, unhealthy_), "none");
+    EXPECT_EQ(announce({blog(8080, guarded)}), "none");
+    EXPECT_EQ(announce({blog()}), "new");
+}
+
+TEST_F(CachedBlog, loses_its_copies_if_it_gets_a_guard_while_it_is_offline) {
+    ASSERT_EQ(lose(), "kept, offline");
+    RoutingPolicy guarding = policy_;
+    refuse_everybody(guarding.overrides[blog().name.folded()].said);
+    registry_->set_policy(now_, guarding);
+    EXPECT_EQ(copies(), "none");
+}
+
+TEST_F(CachedBlog, loses_its_copies_if_set_adds_a_guard_while_it_is_offline) {
+    ASSERT_EQ(lose(), "kept, offline");
+    Options guarded{.paths = {"/admin"}, .allow = {*parse_network("10.0.0.0/8")}};
+    const OptionChange change{.application = blog(8080, guarded),
+                              .key = "allow",
+                              .is_inner = true,
+                              .writer = "w",
+                              .version = 1};
+    registry_->handle_own_changes(now_, {&change, 1});
+    EXPECT_EQ(copies(), "none");
+}
+
+TEST_F(CachedBlog, serves_no_copies_during_a_maintenance_or_after_its_removal) {
+    EXPECT_EQ(announce({blog()}, {Availability::Maintenance, std::string(reason::maintenance)}),
+              "none");
+    EXPECT_EQ(lose(), "none");
+    EXPECT_EQ(announce({blog()}), "new");
+    EXPECT_EQ(announce({}), "none");
+    EXPECT_EQ(announce({blog()}), "new");
+}
+
+TEST_F(CachedBlog, keeps_its_offline_copies_across_a_restart_of_the_balancer) {
+    ASSERT_EQ(lose(), "kept, offline");
+    RoutingMemory memory;
+    ASSERT_TRUE(parse_snapshot(render_snapshot({}, registry_->memory()), &memory));
+    registry_ = std::make_unique<Registry>(std::vector<std::uint16_t>(), policy_);
+    registry_->handle_clock(now_, 1'800'000'060);
+    registry_->restore(now_, {}, memory, 1'800'000'030);
+    EXPECT_EQ(copies(), "kept, offline");
+    EXPECT_TRUE(registry_->release(now_, blog().name.text()));
+    EXPECT_EQ(copies(), "none");
+}
+
+TEST_F(CachedBlog, is_purged_only_by_a_member_that_may_announce_it) {
+    const std::string domain = blog().domains.front().text();
+    EXPECT_EQ(registry_->purge(now_, domain, "stranger"), 0U);
+    EXPECT_EQ(registry_->purge(now_, "other.example", "b1"), 0U);
+    EXPECT_EQ(copies(), "kept");
+    EXPECT_EQ(registry_->purge(now_, domain, "b1"), 1U);
+    EXPECT_EQ(copies(), "new");
+}
+
+TEST(Purge, succeeds_only_if_no_balancer_can_still_serve_a_copy) {
+    const PurgeResponse emptied{.caches = 1};
+    EXPECT_TRUE(purge_outcome("blog", {{"a", emptied}, {"b", PurgeResponse()}}));
+    EXPECT_FALSE(purge_outcome("blog", {{"a", PurgeResponse()}}));
+    EXPECT_FALSE(purge_outcome("blog", {{"a", emptied}, {"b", std::nullopt}}));
+    EXPECT_FALSE(purge_outcome("blog", {{"a", PurgeResponse{1, {Delivery::State::Stuck}}}}));
+}
+
+}  // namespace
+}  // namespace scrimp::service
