@@ -42,7 +42,7 @@ def copy(root: pathlib.Path, source: str | pathlib.Path, path: str) -> None:
 
 def add_layout(root: pathlib.Path) -> None:
     for folder in ("usr/bin", "usr/lib/scrimplb", "usr/lib64", "etc", "run/engine", "tmp",
-                   "var/log", "var/lib/nginx", "usr/local/bin", "data"):
+                   "var/cache", "var/log", "var/lib/nginx", "usr/local/bin", "data"):
         (root / folder).mkdir(parents=True)
     for path, target in LINKS.items():
         (root / path).symlink_to(target)

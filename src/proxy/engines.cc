@@ -17,6 +17,7 @@
 #include "proxy/haproxy/logs.h"
 #include "proxy/haproxy/runtime_api.h"
 #include "proxy/haproxy/tls.h"
+#include "proxy/nginx/cache.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
@@ -107,7 +108,8 @@ std::span<const Generator> generators() {
                   .packaged_target = "scrimplb.conf",
                   .packaged_stream_target = "scrimplb.stream",
                   .confuses_underscores = true,
-                  .marks_long_lived = true},
+                  .marks_long_lived = true,
+                  .cache_files = nginx_cache_files},
     };
     return rows;
 }

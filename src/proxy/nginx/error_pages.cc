@@ -62,18 +62,22 @@ std::string body_of(std::string_view page, std::string_view ours) {
 }
 
 /// `page` may be empty: ours.
-void write_location(Text& text, const std::string& location, std::string_view page) {
-    constexpr std::string_view not_stored = "add_header Cache-Control no-store always;";
+void write_location(Text& text, const std::string& location, std::string_view page,
+                    std::string_view headers) {
+    const auto write_headers = [&text, headers] {
+        text.line("add_header Cache-Control no-store always;");
+        for (std::string_view rest = headers; !rest.empty();) text.line(take_line(rest));
+    };
     text.open(fmt::format("location {}", location));
     text.line(fmt::format("default_type \"{}\";", unavailable_page_type));
     // The last try timed out, and not while it connected.
     text.line("set $scrimp_tries \"$upstream_status| $upstream_bytes_sent\";");
     text.open("if ($scrimp_tries ~ \"504[|].* [1-9][0-9]*$\")");
-    text.line(not_stored);
+    write_headers();
     text.line(fmt::format("return 504 {};", body_of(page, late_page)));
     text.close();
     text.line(fmt::format("add_header Retry-After {} always;", retry_after_seconds));
-    text.line(not_stored);
+    write_headers();
     text.line(fmt::format("return 503 {};", body_of(page, unavailable_page)));
     text.close();
 }
@@ -108,13 +112,13 @@ void write_as_unavailable(Text& text, int status, std::string_view page) {
 }
 
 void write_unavailable(Text& text, const RenderOptions& options,
-                       std::vector<std::string_view> pages) {
-    write_location(text, nginx_unavailable_location({}), options.error_page);
+                       std::vector<std::string_view> pages, std::string_view headers) {
+    write_location(text, nginx_unavailable_location({}), options.error_page, headers);
     std::ranges::sort(pages);
     const auto repeated = std::ranges::unique(pages);
     pages.erase(repeated.begin(), repeated.end());
     for (const std::string_view page : pages) {
-        if (!page.empty()) write_location(text, nginx_unavailable_location(page), page);
+        if (!page.empty()) write_location(text, nginx_unavailable_location(page), page, headers);
     }
 }
 

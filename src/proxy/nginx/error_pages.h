@@ -28,9 +28,9 @@ void write_if_unavailable(Text& text, std::string_view page = {});
 void write_as_unavailable(Text& text, int status, std::string_view page);
 
 /// Writes the locations of the page for all, and of the applications' pages in `pages`, each once.
-/// A server block with the directive above must have them.
+/// A server block with the directive above must have them. `headers` are further lines for them.
 void write_unavailable(Text& text, const RenderOptions& options,
-                       std::vector<std::string_view> pages = {});
+                       std::vector<std::string_view> pages = {}, std::string_view headers = {});
 
 /// The operator's page, as a rendered text has it; empty if there is none.
 [[nodiscard]] std::string read_operators_page(std::string_view text);

@@ -22,11 +22,12 @@ namespace {
 constexpr std::array<std::string_view, 4> buffer_sizes = {
     "buffer_size 64k", "buffers 8 32k", "busy_buffers_size 64k", "temp_file_write_size 64k"};
 
-void write_gzip(Text& text) {
+void write_gzip(Text& text, const RenderOptions& options) {
     text.line("gzip on;");
     // Pages are a fifth smaller than at nginx's default level 1. Higher levels gain little more.
     text.line("gzip_comp_level 4;");
-    text.line("gzip_vary on;");
+    // With Vary, the cache would keep a copy for each spelling of Accept-Encoding.
+    text.line(options.is_cache_origin ? "gzip_vary off;" : "gzip_vary on;");
     text.line("gzip_proxied any;");
     text.line(fmt::format("gzip_min_length {};", compressed_bytes_min));
     std::string types;
@@ -138,13 +139,13 @@ void write_server_defaults(Text& text, const RenderOptions& options) {
     text.line("proxy_http_version 1.1;");
     text.line(nginx_hide_upgrade);
     write_connecting(text, "proxy", {});
-    write_gzip(text);
+    write_gzip(text, options);
 }
 
 void write_backend_defaults(Text& text, const RenderOptions& options, bool plain,
                             const std::vector<service::Header>& own) {
     const NginxRequest request = nginx_request(options, plain);
-    for (const std::string& host : backend_hosts()) {
+    for (const std::string& host : backend_hosts(options)) {
         for (const char* scheme : {"http", "https"}) {
             text.line(fmt::format("proxy_redirect {}://{}/ {}://{}/;", scheme, host, request.scheme,
                                   request.host));
@@ -153,8 +154,9 @@ void write_backend_defaults(Text& text, const RenderOptions& options, bool plain
     write_backend_headers(text, options, plain, /*upgrades=*/true, "proxy", own);
 }
 
-std::vector<std::string> backend_hosts() {
-    return {fmt::format("$host:{}$scrimp_backend_port", nginx_answer), "$scrimp_backend",
+std::vector<std::string> backend_hosts(const RenderOptions& options) {
+    const std::string_view host = nginx_request(options, false).own_host;
+    return {fmt::format("{}:{}$scrimp_backend_port", host, nginx_answer), "$scrimp_backend",
             "$scrimp_backend:$scrimp_backend_port"};
 }
 

@@ -46,7 +46,7 @@ void write_backend_defaults(Text& text, const RenderOptions& options, bool plain
 
 /// Returns what an application may name as its own host in a redirect, although clients cannot
 /// reach it: the site with the application's port, or the application's address.
-[[nodiscard]] std::vector<std::string> backend_hosts();
+[[nodiscard]] std::vector<std::string> backend_hosts(const RenderOptions& options);
 
 /// Sends requests that are not usual to their locations, whose names end with `suffix`.
 void write_sorting(Text& text, std::string_view suffix);

@@ -11,6 +11,7 @@ constexpr std::string_view beginning = "The http block of nginx sets:";
 constexpr std::string_view body_size = " client_max_body_size";
 constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
+constexpr std::string_view variables_size = " variables_hash_max_size";
 constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
@@ -34,7 +35,8 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                                                    : NginxLog::Named,
                          .limits_connections = has(connection_limit),
                          .needs_stream_block = has(stream_block),
-                         .limits_streams = has(stream_limit)};
+                         .limits_streams = has(stream_limit),
+                         .sizes_variables = has(variables_size)};
     }
     return std::nullopt;
 }
@@ -55,6 +57,7 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.limits_connections) sentence += connection_limit;
     if (http.needs_stream_block) sentence += stream_block;
     if (http.limits_streams) sentence += stream_limit;
+    if (http.sizes_variables) sentence += variables_size;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

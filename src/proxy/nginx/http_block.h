@@ -24,7 +24,8 @@ struct NginxHttp {
     bool limits_connections = false;  ///< limit_conn.
     /// nginx reads our file for the main block, and the operator has no stream block.
     bool needs_stream_block = false;
-    bool limits_streams = false;  ///< The operator's stream block has a limit_conn.
+    bool limits_streams = false;   ///< The operator's stream block has a limit_conn.
+    bool sizes_variables = false;  ///< variables_hash_max_size.
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

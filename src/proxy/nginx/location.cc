@@ -21,6 +21,8 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/nginx/cache.h"
+#include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/folder.h"
@@ -99,7 +101,8 @@ class PlaceWriter {
         write_nginx_site(text_, place_.options, place_.site,
                          place_.site.starts_with('$') ? "" : place_.application.name.text());
         write_retry_exceptions(text_, options_.error_page,
-                               is_held() ? nginx_hold_location_changes : 0);
+                               (is_held() ? nginx_hold_location_changes : 0) +
+                                   (has_cache() ? nginx_cache_location_changes : 0));
         if (speaks_tls(place_.application.protocol))
             text_.line("set $scrimp_destination $http_destination;");
         if (!options_.concurrency_limit || (has_queue() && !is_named())) {
@@ -116,7 +119,12 @@ class PlaceWriter {
         www();
         is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
-        if (options_.redirect_to.empty()) {
+        if (has_cache()) cache();
+        if (place_.route.cache.is_offline) {
+            text_.line("return 503;");
+            write_if_unavailable(text_, options_.error_page);
+            text_.close();
+        } else if (options_.redirect_to.empty()) {
             content();
         } else {
             is_restricted_ ? check_before_redirect() : redirect_site();
@@ -130,6 +138,25 @@ class PlaceWriter {
     }
 
   private:
+    [[nodiscard]] bool has_cache() const {
+        return place_.route.cache.epoch != 0 && !is_named() && !place_.options.is_cache_origin;
+    }
+
+    /// Ends the location, writes those of the cache, and opens the one for all other requests.
+    void cache() {
+        // The preflight's response and the redirects come from this location.
+        answer_headers();
+        text_.line("absolute_redirect off;");
+        body_limit();
+        write_cache_locations(text_, place_, [this] {
+            rate_limit();
+            compression();
+            write_default_headers(text_, place_.plain, options_);
+            mirror_origin();
+        });
+        text_.open("location " + nginx_direct_location(place_));
+    }
+
     /// Ends the location, and writes the named locations that serve the application's content.
     void content() {
         const bool forwards = !is_named() && options_.folder.empty();
@@ -289,9 +316,10 @@ class PlaceWriter {
             module_ == "proxy" && (!prefix_.empty() || !options_.host_header.empty());
         if (rewrites || !options_.redirects.empty()) text_.line("absolute_redirect off;");
         if (!rewrites) return;
-        std::vector<std::string> hosts = backend_hosts();
+        std::vector<std::string> hosts = backend_hosts(place_.options);
         if (!options_.host_header.empty()) hosts.push_back(options_.host_header);
-        if (!prefix_.empty()) hosts.emplace_back("$host$scrimp_port");
+        const std::string_view own_host = nginx_request(place_.options, place_.plain).own_host;
+        if (!prefix_.empty()) hosts.push_back(fmt::format("{}$scrimp_port", own_host));
         for (const std::string& host : hosts) {
             for (const char* scheme : {"http", "https"}) {
                 if (!prefix_.empty())
@@ -408,22 +436,30 @@ class PlaceWriter {
     /// A location that adds or hides one header inherits none of these directives from its server.
     void answer_headers(bool is_fallback = false) {
         const ResponseHeaders own = response_headers_of(options_);
-        const bool hides =
-            !own.always.empty() || !own.lifetimes.empty() || mirrors_origin(options_);
+        const bool hides = !own.always.empty() || !own.lifetimes.empty() ||
+                           mirrors_origin(options_) || has_cache();
         if (hides && forwards_http(place_.application)) text_.line(nginx_hide_upgrade);
         if (place_.inherits_default_headers && !hides && !login_ && place_.set_cookie.empty())
             return;
         write_default_headers(text_, place_.plain, options_);
         write_response_headers(text_, module_, options_, is_fallback);
-        if (mirrors_origin(options_)) {
-            const bool is_any = allows_any_origin(options_);
-            line_of("hide_header", allowed_origin_header);
-            text_.line(fmt::format("add_header {} {} always;", allowed_origin_header,
-                                   is_any ? "*" : origin_variable(options_)));
-            if (!is_any) text_.line("add_header Vary Origin always;");
+        mirror_origin();
+        if (place_.options.is_cache_origin) return write_origin_headers(text_, place_.set_cookie);
+        if (has_cache()) {
+            text_.line("proxy_hide_header X-Cache-Status;");
+            text_.line("add_header X-Cache-Status BYPASS always;");
         }
         if (place_.set_cookie.empty()) return;
         text_.line(fmt::format("add_header Set-Cookie {} always;", place_.set_cookie));
+    }
+
+    void mirror_origin() {
+        if (!mirrors_origin(options_)) return;
+        const bool is_any = allows_any_origin(options_);
+        line_of("hide_header", allowed_origin_header);
+        text_.line(fmt::format("add_header {} {} always;", allowed_origin_header,
+                               is_any ? "*" : origin_variable(options_)));
+        if (!is_any) text_.line("add_header Vary Origin always;");
     }
 
     void body_limit() {
@@ -538,8 +574,11 @@ void write_redirect(Text& text, std::string_view url) {
 void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string_view location,
                            std::uint16_t port, bool is_default_server) {
     text.open(fmt::format("location {}", location));
-    // Without a Host, a request goes to the default server, and $host is that server's first name.
-    if (is_default_server) write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
+    if (is_default_server) {
+        write_unknown_origin(text);
+        // Without a Host, a request goes to this server, and $host is the server's first name.
+        write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
+    }
     if (!options.trusted_proxies.empty()) {
         // The client used TLS already, so a redirect would lead it back here.
         write_line_if(text, fmt::format("{} = https", nginx_request(options, false).scheme),

@@ -9,12 +9,15 @@
 
 #include <fmt/format.h>
 
+#include "base/replace.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/variables.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -56,18 +59,16 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
             continue;
         for (const std::string& scheme :
              {std::string(), fmt::format("{}://", service::name_of(application.protocol))}) {
-            std::string key = scheme + upstream_names[i];
-            // nginx rejects a plain key that does not fit into the map's hash bucket.
-            if (key.size() > domain_bytes_in_default_bucket) {
-                key = fmt::format(R"("~^\Q{}\E$")", key);
-            }
+            const std::string key = nginx_name_key(scheme + upstream_names[i]);
             text.line(fmt::format("{} {};", key, application.name.text()));
         }
     }
     text.line(
         fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>[^+]+)\" $scrimp_named;", upstream_prefix));
     text.close();
-    text.line(access_format);
+    std::string format(access_format);
+    if (has_caches(table)) replace_all(format, "$upstream_addr", "$scrimp_upstream");
+    text.line(format);
     if (nginx_http(options).log == NginxLog::Named) {
         text.line(access_line(options, " if=$scrimp_logged"));
     }
@@ -80,8 +81,9 @@ void write_nginx_access(Text& text, const RenderOptions& options) {
 }
 
 std::string nginx_access_log_in(std::string_view text) {
-    if (text.find(access_format) == std::string_view::npos) return {};
-    const std::size_t begin = text.find(log_words, text.find(access_format));
+    const std::size_t format = text.find(access_format.substr(0, access_format.find("$upstream")));
+    if (format == std::string_view::npos) return {};
+    const std::size_t begin = text.find(log_words, format);
     if (begin == std::string_view::npos) return {};
     text.remove_prefix(begin + log_words.size());
     return std::string(text.substr(0, text.find('"')));
@@ -92,7 +94,8 @@ namespace {
 constexpr std::string_view log_tag = "scrimp: ";
 constexpr std::string_view log_format =
     "log_format scrimp_traffic '$scrimp_told|$scrimp_site|$status|$upstream_addr|$upstream_status|"
-    "$upstream_header_time|$bytes_sent';";
+    "$upstream_header_time|$bytes_sent";
+constexpr std::string_view origin_word = "origin";
 
 std::string log_line(const RenderOptions& options) {
     return fmt::format(
@@ -149,31 +152,38 @@ class NginxTrafficReader final : public TrafficReader {
         std::string_view endpoints = take_value(text, "|");
         std::string_view statuses = take_value(text, "|");
         std::string_view latencies = take_value(text, "|");
+        const auto bytes = number_of<std::uint64_t>(take_value(text, "|"));
+        const std::string_view cache = text;
         std::optional<double> latency;
         while (!endpoints.empty()) {
             const std::string_view endpoint = take_attempt(endpoints);
             latency = number_of<double>(take_attempt(latencies));
             const std::string_view attempt = take_attempt(statuses);
+            if (endpoint.starts_with(nginx_inner_network)) continue;
             traffic.add(now, site, endpoint, served_with(scale, attempt, latency));
             traffic.observe(now, site, endpoint,
                             outcome_of_status(number_of<unsigned>(attempt).value_or(0)));
         }
+        if (cache == origin_word) return;
         ServedRequests served = served_with(scale, status, latency);
+        served.cached = cache.empty() || cache == "MISS" || cache == "EXPIRED" ? 0 : scale;
         served.client_errors = status.starts_with('4') ? scale : 0;
-        served.bytes = scale * number_of<std::uint64_t>(text).value_or(0);
+        served.bytes = scale * bytes.value_or(0);
         traffic.add(now, site, served);
     }
 };
 
 }  // namespace
 
-void write_nginx_traffic_log(Text& text, const RenderOptions& options) {
+void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches) {
     if (options.traffic_socket.empty()) return;
     text.open("split_clients $request_id $scrimp_sample");
     text.line(fmt::format("{}% {};", 100.0 / sample_scale, sample_scale));
     text.line("* '';");
     text.close();
-    text.line(log_format);
+    if (has_caches) write_nginx_variable(text, "scrimp_hop", "");
+    text.line(
+        fmt::format("{}{}';", log_format, has_caches ? "|$scrimp_hop$scrimp_cache_status" : ""));
     if (nginx_http(options).log == NginxLog::Named) text.line(log_line(options));
 }
 
@@ -186,6 +196,7 @@ void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_v
     if (!site.empty()) write_nginx_site(text, options, site, application);
     if (options.traffic_socket.empty() || nginx_http(options).log == NginxLog::Missing) return;
     const std::string link = traffic_link_of(options.traffic_socket);
+    if (options.is_cache_origin) text.line(fmt::format("set $scrimp_hop {};", origin_word));
     // These servers open no files but the link. Without a cache each test is a system call.
     text.line("open_file_cache max=8;");
     text.line("open_file_cache_valid 1s;");

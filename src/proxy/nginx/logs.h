@@ -44,8 +44,8 @@ void write_nginx_access(Text& text, const RenderOptions& options);
 // that block has none. A server with a log of its own would not have the others.
 
 /// Writes to the http block. Writes nothing without a RenderOptions::traffic_socket, like the
-/// others.
-void write_nginx_traffic_log(Text& text, const RenderOptions& options);
+/// others. With caches, the site's server reports a request, and its origin reports the attempts.
+void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches = false);
 
 [[nodiscard]] bool has_nginx_traffic_log(std::string_view text);
 

@@ -39,6 +39,8 @@
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/cache.h"
+#include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
 #include "proxy/nginx/comments.h"
 #include "proxy/nginx/concurrency.h"
@@ -60,6 +62,7 @@
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/upstreams.h"
 #include "proxy/nginx/variables.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -124,7 +127,8 @@ class Renderer {
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_);
         write_pages(text_, options_, table_, index_.closed());
-        write_nginx_traffic_log(text_, options_);
+        if (has_caches(table_)) write_cache_settings(text_, options_);
+        write_nginx_traffic_log(text_, options_, has_caches(table_));
         write_nginx_access_log(text_, options_, table_, upstream_names_);
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
@@ -149,6 +153,7 @@ class Renderer {
                 if (is_plain(own[i].paths->port) == plain) own_server(own[i], i + 1);
             }
         }
+        if (has_caches(table_)) write_cache_origins(text_, table_, options_, sites_);
         domain_maps();
         write_upstreams(text_, table_, options_, upstream_names_, sites_);
         write_streams(text_, table_, index_.closed(), upstream_names_, options_);
@@ -477,6 +482,7 @@ constexpr std::array<std::string_view, 8> headers_of_nginx = {
 }  // namespace
 
 Result<Rendered> render_nginx(const service::RoutingTable& table, const RenderOptions& options) {
+    if (!table.offline.empty()) return render_nginx(service::with_offline_routes(table), options);
     if (options.https_port == 0) return fail("nginx needs an https-port, 1 to 65535");
     if (options.http_port == options.https_port) {
         return fail(fmt::format("http-port and https-port are both {}; they must differ",

@@ -79,9 +79,15 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     };
     if (options_.removes_look_alikes && std::ranges::any_of(rules, needs_underscores))
         text.line("underscores_in_headers on;");
+    const auto write_rule = [&](std::string_view name, const service::RouteMatcher& rule) {
+        const auto number = static_cast<std::size_t>(&rule - rules.data());
+        write_location(
+            text, {name, rule, paths.port, number, inherited, options_, paths.all[number].second},
+            choice);
+    };
     std::vector<std::string_view> pages;
     for (const service::RouteMatcher& rule : rules) {
-        write_location(text, {rule.path, rule, paths.port, pages.size(), inherited}, choice);
+        write_rule(rule.path, rule);
         pages.push_back(rule.options().error_page);
     }
     if (rules.back().path != "/") write_nobody(text, "/", paths.port);
@@ -91,8 +97,18 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     const auto* const receiver = paths.host->match(service::sample_url_below(challenge_path));
     if (receiver == nullptr || !receiver->needs_rule)
         return write_nobody(text, not_ours_location, paths.port);
-    const auto number = static_cast<std::size_t>(receiver - rules.data());
-    write_location(text, {not_ours_location, *receiver, paths.port, number, inherited}, choice);
+    write_rule(not_ours_location, *receiver);
+}
+
+void NginxSites::write_origin(Text& text, const RenderOptions& options,
+                              const Origin& origin) const {
+    const service::Route& route = origin.route;
+    const std::uint16_t port = route.application.listen_port;
+    const Inherited inherited{.request_headers = nginx_request_headers(route, origin.path, true)};
+    write_backend_defaults(text, options, is_plain(port), inherited.request_headers);
+    const service::RouteMatcher matcher{
+        .path = origin.path, .application = &route.application, .route = &route};
+    write_location(text, {"/", matcher, port, 0, inherited, options, origin.index}, {});
 }
 
 void NginxSites::write_location(Text& text, const Location& location,
@@ -106,7 +122,7 @@ void NginxSites::write_location(Text& text, const Location& location,
     }
     if (matcher.is_closed()) return write_closed_place(text, location.name, matcher);
     const service::Route& route = *matcher.route;
-    const auto index = static_cast<std::size_t>(&route - table_.routes.data());
+    const std::size_t index = location.route;
     const service::Application& application = route.application;
     const std::string& upstream = upstream_names_[index];
     const bool is_chosen = !choice.address.empty();
@@ -120,7 +136,7 @@ void NginxSites::write_location(Text& text, const Location& location,
     }
     const std::string passwords =
         extra_file_path(options_.target_path, nginx_passwords(application.options->basic_auth));
-    write_place(text, {.options = options_,
+    write_place(text, {.options = location.options,
                        .route = route,
                        .application = application,
                        .matcher = matcher,
@@ -137,7 +153,8 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .set_cookie = set_cookie,
                        .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
-                       .folder = folder_rules(index_, matcher),
+                       .folder = location.options.is_cache_origin ? FolderRules()
+                                                                  : folder_rules(index_, matcher),
                        .address_lists = address_lists_,
                        .plain = is_plain(location.port),
                        .number = location.number,

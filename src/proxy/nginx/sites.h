@@ -46,6 +46,14 @@ class NginxSites {
     /// Writes to the open server block. `has_challenges`: it needs not_ours_location.
     void write(Text& text, const NginxPaths& paths, bool has_challenges,
                const NginxSiteChoice& choice) const;
+    /// A path of a cached route, as its origin serves it (proxy/nginx/cache.h).
+    struct Origin {
+        service::Route route;
+        std::size_t index;
+        std::string_view path;
+    };
+    /// Writes the locations of an origin to its open server block, which has these `options`.
+    void write_origin(Text& text, const RenderOptions& options, const Origin& origin) const;
     [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
 
   private:
@@ -60,6 +68,8 @@ class NginxSites {
         std::uint16_t port;
         std::size_t number;
         const Inherited& inherited;
+        const RenderOptions& options;
+        std::size_t route;  ///< The index of the matcher's route, if it has one.
     };
     Inherited write_inherited(Text& text, const NginxPaths& paths) const;
     void write_location(Text& text, const Location& location, const NginxSiteChoice& choice) const;

@@ -226,8 +226,7 @@ struct ShownHeader {
 
 std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain, bool upgrades) {
     const NginxRequest request = nginx_request(options, plain);
-    return {{"Host", "$host$scrimp_port"},
-            {"Connection", upgrades ? "$scrimp_connection" : "''"},
+    return {{"Connection", upgrades ? "$scrimp_connection" : "''"},
             {"Upgrade", upgrades ? "$scrimp_upgrade" : "''"},
             {"X-Real-IP", request.client},
             {"X-Forwarded-For", request.client},
@@ -252,6 +251,7 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
         if (find_header(own, name) != nullptr) return;
         text.line(fmt::format("{}_set_header {} {};", module, name, value));
     };
+    write("Host", fmt::format("{}$scrimp_port", nginx_request(options, plain).own_host));
     for (const auto& [name, value] : shown_headers(options, plain, upgrades)) {
         // Upgrades exist only in HTTP/1.1.
         const bool upgrade = name == "Connection" || name == "Upgrade";
@@ -296,6 +296,12 @@ void write_default_headers(Text& text, bool plain, const service::Options& optio
 }
 
 NginxRequest nginx_request(const RenderOptions& options, bool plain) {
+    if (options.is_cache_origin) {
+        return {.scheme = "$http_x_forwarded_proto",
+                .host = "$http_x_forwarded_host",
+                .port = "$http_x_forwarded_port",
+                .own_host = "$http_x_original_host"};
+    }
     if (options.trusted_proxies.empty()) return {.scheme = plain ? "http" : "https"};
     return {.scheme = "$scrimp_scheme",
             .host = "$scrimp_asked_host",

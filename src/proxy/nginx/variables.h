@@ -45,6 +45,7 @@ struct NginxRequest {
     std::string_view host = "$host$scrimp_port";
     std::string_view port = "$scrimp_port_number";
     std::string_view client = "$remote_addr";
+    std::string_view own_host = "$host";  ///< Without a port, and never a trusted proxy's.
 };
 [[nodiscard]] NginxRequest nginx_request(const RenderOptions& options, bool plain);
 

@@ -189,6 +189,7 @@ class TextReader {
 
     /// Reads an own server, which an application's long domains have.
     bool read_own_server(std::string_view line) {
+        if (names_.starts_with('_')) return true;  // An origin of the cache.
         const bool tls = skip(line, "s");
         if (!skip(line, "://") || !line.ends_with(';') || !names_.ends_with(';')) return false;
         Found& found = found_[line.substr(0, line.size() - 1)];

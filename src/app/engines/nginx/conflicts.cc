@@ -195,10 +195,11 @@ namespace {
 constexpr std::string_view body_size = "client_max_body_size";
 constexpr std::string_view bucket_size = "server_names_hash_bucket_size";
 constexpr std::string_view header_size = "large_client_header_buffers";
+constexpr std::string_view variables_size = "variables_hash_max_size";
 constexpr std::string_view access_log = "access_log";
 constexpr std::string_view connection_limit = "limit_conn";
-constexpr std::array read_directives = {body_size, bucket_size, header_size, access_log,
-                                        connection_limit};
+constexpr std::array read_directives = {body_size,      bucket_size, header_size,
+                                        variables_size, access_log,  connection_limit};
 
 /// Takes one more access_log of the block: `off` holds despite others.
 void read_log(const NginxDirective& directive, proxy::NginxLog& log) {
@@ -220,6 +221,7 @@ proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& tar
         if (name == body_size) http.limits_bodies = true;
         if (name == bucket_size) http.sizes_buckets = true;
         if (name == header_size) http.sizes_headers = true;
+        if (name == variables_size) http.sizes_variables = true;
         if (name == connection_limit) http.limits_connections = true;
     });
     return http;

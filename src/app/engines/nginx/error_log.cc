@@ -7,6 +7,7 @@
 #include "app/engines/nginx/config.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "proxy/nginx/cache.h"
 #include "proxy/nginx/concurrency.h"
 
 namespace scrimp::app {
@@ -90,7 +91,7 @@ std::optional<admin::LoggedRequest> read_nginx_error(std::string_view line) {
     take_word(line);
     error.uri = printable_message(take_word(line), admin::logged_chars_max);
     take_before(line, ", host: \"");
-    error.host = lower(admin::subject_of(take_until(line, '"')).name);
+    error.host = lower(admin::subject_of(proxy::without_origin_name(take_until(line, '"'))).name);
     return error;
 }
 
