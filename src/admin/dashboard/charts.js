@@ -25,6 +25,7 @@ function sumOfHours(hours) {
         requests: sum((each) => each.requests),
         "4xx": sum((each) => each.status_4xx),
         "5xx": sum((each) => each.status_5xx),
+        cached: sum((each) => each.cached),
         bytes: sum((each) => each.bytes),
         ms: timed && Math.round(sum((each) => each.mean_ms * each.requests) / timed),
         isKnown: hours.some((each) => "requests" in each),
@@ -58,9 +59,10 @@ function requestCharts({ from, hours, events: all }) {
     const frame = { bars, start: Date.parse(from) + skipped * HOUR_MS, step: size * HOUR_MS, marked: all };
     const total = sumOfHours(hours);
     const about = total.isEstimated ? "about " : "";
+    const cached = total.cached ? `, ${Math.floor(100 * total.cached / total.requests)}% from the cache` : "";
     const key = (kind, words) => h("span", h(`i.${kind}`), words);
     return h("figure",
-        chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)`,
+        chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)${cached}`,
             { requests: "plain" }),
         chart(frame, "Errors", `${compact.format(total["5xx"])} 5xx, ${about}${compact.format(total["4xx"])} 4xx`,
             { "5xx": "bad", "4xx": "idle" }),

@@ -19,7 +19,8 @@ SiteFigures totals_of(const proxy::TrafficFigures& traffic) {
             .errors = traffic.errors,
             .bytes = traffic.bytes,
             .latency_ms = static_cast<std::uint64_t>(std::llround(traffic.latencies * 1000)),
-            .timed = traffic.timed};
+            .timed = traffic.timed,
+            .cached = traffic.cached};
 }
 
 /// The counters restart at zero when a route is removed and added again.
@@ -27,7 +28,7 @@ SiteFigures growth_of(SiteFigures totals, const SiteFigures& before) {
     if (totals.requests < before.requests) return totals;
     for (const auto column :
          {&SiteFigures::requests, &SiteFigures::client_errors, &SiteFigures::errors,
-          &SiteFigures::bytes, &SiteFigures::latency_ms, &SiteFigures::timed})
+          &SiteFigures::bytes, &SiteFigures::latency_ms, &SiteFigures::timed, &SiteFigures::cached})
         totals.*column -= std::min(totals.*column, before.*column);
     return totals;
 }

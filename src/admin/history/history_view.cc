@@ -74,9 +74,12 @@ std::string size_text(std::uint64_t bytes) {
 
 std::string volume_text(const SiteFigures& figures) {
     return fmt::format(
-        "{}{}, {} 4xx, {} 5xx, {}{}", counted(figures.requests, "request"),
-        figures.estimated > 0 ? " (estimated)" : "", figures.client_errors, figures.errors,
-        size_text(figures.bytes),
+        "{}{}{}, {} 4xx, {} 5xx, {}{}", counted(figures.requests, "request"),
+        figures.estimated > 0 ? " (estimated)" : "",
+        figures.cached == 0
+            ? ""
+            : fmt::format(", {}% from the cache", 100 * figures.cached / figures.requests),
+        figures.client_errors, figures.errors, size_text(figures.bytes),
         figures.timed == 0 ? "" : fmt::format(", mean {} ms", figures.latency_ms / figures.timed));
 }
 
@@ -87,6 +90,7 @@ void write_figures(JsonWriter& json, const SiteFigures& figures) {
     json.field("requests", figures.requests);
     json.field("status_4xx", figures.client_errors);
     json.field("status_5xx", figures.errors);
+    if (figures.cached > 0) json.field("cached", figures.cached);
     json.field("bytes", figures.bytes);
     if (figures.timed > 0) json.field("mean_ms", figures.latency_ms / figures.timed);
     if (figures.estimated > 0) json.field("estimated", true);

@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include <fmt/format.h>
+
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "text/json_writer.h"
@@ -76,6 +78,7 @@ void read_site_line(std::string_view line, HourRecord& record) {
 
 void SiteFigures::add(const SiteFigures& other) {
     for (const auto column : figure_columns) this->*column += other.*column;
+    cached += other.cached;
 }
 
 std::string_view name_of(SiteEvent::Kind kind) {
@@ -115,6 +118,8 @@ std::string render_hour(const HourRecord& record) {
         for (const auto column : figure_columns)
             text.append(std::to_string(figures.*column)).append(" ");
         text.append(place).append("\n");
+        // Earlier versions would read another column as a part of the place, but skip this line.
+        if (figures.cached > 0) text += fmt::format("cached {} {}\n", figures.cached, place);
     }
     for (const SiteEvent& each : record.events) text += stored_event_line(each);
     if (record.omitted_events > 0)
@@ -129,6 +134,10 @@ HourRecord parse_hour(std::string_view text) {
         std::string_view line = take_line(text);
         if (skip(line, "site ")) {
             read_site_line(line, record);
+        } else if (skip(line, "cached ")) {
+            const auto count = ascii::parse_integer<std::uint64_t>(take_word(line));
+            const auto site = record.sites.find(line);
+            if (count && site != record.sites.end()) site->second.cached = *count;
         } else if (skip(line, "omitted ")) {
             record.omitted_events = ascii::parse_integer<std::uint64_t>(line).value_or(0);
         } else if (skip(line, "event ")) {

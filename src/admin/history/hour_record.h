@@ -26,6 +26,7 @@ struct SiteFigures {
     std::uint64_t latency_ms = 0;  ///< The sum for the `timed` requests.
     std::uint64_t timed = 0;
     std::uint64_t estimated = 0;  ///< The requests that were extrapolated from a sample.
+    std::uint64_t cached = 0;     ///< The requests that the cache has served.
 
     void add(const SiteFigures& other);
     [[nodiscard]] std::uint64_t known_seconds() const { return up + down + planned; }

@@ -240,6 +240,11 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     }
 }
 
+void mention_copies(Site& site, const RouteRow& route) {
+    if (!route.has_cache || site.state != SiteState::Down) return;
+    site.context = join_sentences(site.context, "Visitors receive cached copies of its pages.");
+}
+
 Site judge_route(const Situation& situation, const Index& index, const RouteRow& route) {
     Site site = site_of(route);
     const Pool pool(route);
@@ -248,6 +253,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     const RolloutStatus* const rollout = situation.rollout;
     if (pool.in_rotation == 0) {
         judge_unserved(site, situation, index, route, pool);
+        mention_copies(site, route);
     } else if (const LeftOutRow* const out = index.left_out(route)) {
         site.set(SiteState::Down, left_out_problem(*out, situation.proxy));
     } else if (rollout != nullptr && rollout->unheard) {
@@ -257,6 +263,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
         site.set(SiteState::Down, unserved_problem(situation.proxy, *rollout));
     } else {
         judge_served(site, situation, index, route, pool);
+        if (!site.problem.is(problems::certificate_expired)) mention_copies(site, route);
     }
     return site;
 }
@@ -267,6 +274,7 @@ Site judge_vacant(const Situation& situation, const VacantRow& row) {
         std::ranges::count(situation.offline, row.last_backend, &OfflineRow::name) > 0;
     site.set(SiteState::Down, vacant_problem(row, is_offline), row.since);
     site.is_planned = row.maintenance.has_value();
+    mention_copies(site, row.route);
     return site;
 }
 

@@ -69,7 +69,13 @@ VisitorVerdict judge_visitors(const RouteRow& route) {
                                    [fact](const UpstreamRow& each) { return each.evidence.*fact; });
     };
     if (any(&VisitorEvidence::visitors_get_pages)) return VisitorVerdict::Pages;
-    if (fails_now(route.traffic)) return VisitorVerdict::Errors;
+    // The cache hides the errors of a site's backends from its visitors.
+    const auto may_respond = [](const UpstreamRow& each) {
+        return each.in_rotation && !fails_now(each.traffic);
+    };
+    if (fails_now(route.traffic) ||
+        (route.has_cache && std::ranges::none_of(route.upstreams, may_respond)))
+        return VisitorVerdict::Errors;
     if (any(&VisitorEvidence::visit_gets_page)) return VisitorVerdict::VisitPage;
     const bool may_work = std::ranges::any_of(route.upstreams, [](const UpstreamRow& each) {
         return each.in_rotation && !each.evidence.visit_problem;

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "admin/judgement/offline.h"
+#include "admin/judgement/site.h"
 #include "admin/judgement/site_problems.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
@@ -94,6 +96,24 @@ std::vector<std::string> ServedGuards::of(const service::Application& wanted) co
         index_ ? index_->match_below(service::SiteKey::first_of(wanted)) : nullptr;
     return guard_names(receiver == nullptr || receiver->is_closed() ? wanted
                                                                     : *receiver->application);
+}
+
+void mark_cached_rows(RoutesView& view, const service::RoutingTable& served) {
+    std::set<std::string> cached;
+    for (const auto* const routes : {&served.routes, &served.offline}) {
+        for (const service::Route& route : *routes) {
+            if (route.cache.epoch == 0) continue;
+            const std::vector<std::string> places = places_of(route_row(route.application));
+            cached.insert(places.begin(), places.end());
+        }
+    }
+    if (cached.empty()) return;
+    const auto mark = [&cached](RouteRow& row) {
+        row.has_cache = std::ranges::any_of(
+            places_of(row), [&cached](const std::string& place) { return cached.contains(place); });
+    };
+    std::ranges::for_each(view.routes, mark);
+    std::ranges::for_each(view.vacant, mark, &VacantRow::route);
 }
 
 std::vector<RouteRow> served_rows(const service::Registry& registry, const std::string& member) {

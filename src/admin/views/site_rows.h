@@ -36,6 +36,9 @@ class ServedGuards {
     std::optional<service::RouteIndex> index_;
 };
 
+/// Sets RouteRow::has_cache in all rows of the view.
+void mark_cached_rows(RoutesView& view, const service::RoutingTable& served);
+
 /// Returns the member's applications, each with the number of its backends.
 [[nodiscard]] std::vector<RouteRow> served_rows(const service::Registry& registry,
                                                 const std::string& member);

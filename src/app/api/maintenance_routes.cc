@@ -65,18 +65,6 @@ Result<MaintenanceRequest> read_maintenance_request(const std::string& body,
     return wish;
 }
 
-/// An application's name as it is; a domain or a URL as the table has it. "DOMAIN/" is the site at
-/// the root alone.
-std::string subject_to_release(std::string_view typed) {
-    if (service::Name::parse(typed) && !typed.ends_with('.')) return std::string(typed);
-    const Result<service::Site> site = service::parse_site(typed, runtime::domain_in_punycode);
-    if (!site || site->domains.size() > 1) return std::string(typed);
-    const std::string port = site->listen_port() ? ":" + std::to_string(*site->listen_port()) : "";
-    // The slash at the end of a URL does not limit it to the root, but that of "DOMAIN/" does.
-    const bool is_url = site->scheme != service::Scheme::Unspecified;
-    return site->domains.front() + port + (is_url ? site->prefix().value_or("") : site->path);
-}
-
 std::string absence_text(const service::Registry& registry,
                          const service::MaintenanceTarget& whom) {
     const std::string rest = applications_left_without_backend(registry, whom);
@@ -105,6 +93,16 @@ AwaitedChange spread_maintenance(RegistryDriver& routes, Deliveries& deliveries,
 
 }  // namespace
 
+std::string site_subject(std::string_view typed) {
+    if (service::Name::parse(typed) && !typed.ends_with('.')) return std::string(typed);
+    const Result<service::Site> site = service::parse_site(typed, runtime::domain_in_punycode);
+    if (!site || site->domains.size() > 1) return std::string(typed);
+    const std::string port = site->listen_port() ? ":" + std::to_string(*site->listen_port()) : "";
+    // The slash at the end of a URL does not limit it to the root, but that of "DOMAIN/" does.
+    const bool is_url = site->scheme != service::Scheme::Unspecified;
+    return site->domains.front() + port + (is_url ? site->prefix().value_or("") : site->path);
+}
+
 void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliveries,
                  RecordsDriver& records) {
     const auto unconfirmed = std::make_shared<std::set<std::string>>();
@@ -112,7 +110,7 @@ void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliver
                             const admin::Request& request, const auto& reply) {
         std::string subject;
         const Result<void> read = read_body(request.body, [&](Fields& fields) {
-            subject = subject_to_release(fields.trimmed_text("application").value_or(""));
+            subject = site_subject(fields.trimmed_text("application").value_or(""));
             if (subject.empty())
                 fields.refuse("application", "must be an application name or a domain");
         });

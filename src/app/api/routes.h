@@ -128,6 +128,16 @@ void add_weight_page(HttpRouter& router, Backend* backend, BalancerReports* repo
                                                      const OfflineDriver& offline);
 void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliveries,
                  RecordsDriver& records);
+/// An application's name as it is; a domain or a URL as the table has it. "DOMAIN/" is the site at
+/// the root alone.
+[[nodiscard]] std::string site_subject(std::string_view typed);
+
+// purge_route.cc: POST /v1/purge empties the cache of `application` on every balancer, on any node.
+
+void add_purge_route(HttpRouter& router, const AdminSources& sources,
+                     const service::BalancerList& balancers, runtime::PeerCalls& calls);
+/// Lets this balancer respond to the calls of that route.
+void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries);
 
 // subcommand_routes.cc runs subcommands of scrimplb that block for seconds, because they ask remote
 // stores or local programs. Each runs in its own process with the node's configuration file.

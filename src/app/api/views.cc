@@ -343,8 +343,10 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
             route.is_plain || (protocol && service::is_stream(*protocol)) || route.passes_tls;
         if (!in_clear) add_certificates(route, sources_);
     }
+    if (served != nullptr) admin::mark_cached_rows(view, *served);
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {
         for (admin::RouteRow& route : view.routes) add_traffic(route, *traffic);
+        for (admin::VacantRow& row : view.vacant) add_traffic(row.route, *traffic);
     }
     return view;
 }

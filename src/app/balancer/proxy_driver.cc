@@ -1,20 +1,16 @@
 #include "app/balancer/proxy_driver.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
-#include <fmt/format.h>
-
+#include "admin/judgement/weakened_options.h"
 #include "app/engines/engines.h"
 #include "base/strings.h"
-#include "problems/node_kinds.h"
 #include "proxy/generator/boot_text.h"
 #include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
 #include "service/routing/guards.h"
 #include "service/routing/registry.h"
-#include "text/text_format.h"
 
 namespace scrimp::app {
 namespace {
@@ -36,27 +32,6 @@ std::function<ReloadWatch::Found()> look_after_reloads(const Config& config) {
         const auto ending = engine->find_ending_connections(paths, port);
         return ReloadWatch::Found{engine->count_old_workers(port), ending.value_or(Problem{})};
     };
-}
-
-/// Returns a problem for each option that the proxy does not apply in full, with its applications.
-std::vector<Problem> weakened_options(const proxy::Generator& generator,
-                                      const service::RoutingTable& table) {
-    if (generator.weakens == nullptr) return {};
-    std::map<std::string, std::set<std::string>> names;
-    for (const service::Route& route : table.routes) {
-        const auto how = generator.weakens(route.application);
-        if (how) names[*how].insert("'" + route.application.name.text() + "'");
-    }
-    std::vector<Problem> found;
-    found.reserve(names.size());
-    for (const auto& [how, all] : names) {
-        const std::string applications = shortened_list(all);
-        found.push_back(
-            {&problems::proxy_limitation, applications,
-             fmt::format("An option of {} is not fully enforced: {}.", applications, how),
-             "Set the same limit in the application too."});
-    }
-    return found;
 }
 
 }  // namespace
@@ -92,6 +67,9 @@ ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
            .installed_path = rollout.installed_path,
            .reclaim_memory = [proxy = ProxyFiles(config)] { return proxy.reclaim_memory(); }}),
       reloads_(loop, proxy_files_, look_after_reloads(config)),
+      cache_space_(loop, proxy_files_,
+                   generator_.cache_files == nullptr ? proxy::CacheFiles()
+                                                     : generator_.cache_files(rollout.options)),
       foreign_(loop, proxy_files_, ProxyFiles(config),
                [this](bool needs_rollout) { handle_foreign_sites(needs_rollout); }),
       stopped_check_(loop, rollout),
@@ -124,7 +102,9 @@ void ProxyDriver::roll_out() {
         registry_.table(), own_name_, container_applications_, container_endpoints_);
     rollout_.set_container_endpoints(container_endpoints_);
     driver_.handle_table(registry_.table());
-    const auto told = std::exchange(weakened_, weakened_options(generator_, registry_.table()));
+    cache_space_.handle_table(registry_.table());
+    const auto told =
+        std::exchange(weakened_, admin::weakened_options(generator_, registry_.table()));
     for (const Problem& each : weakened_) {
         if (std::ranges::find(told, each) == told.end()) budget_.warning(each.text());
     }
@@ -152,6 +132,7 @@ Result<runtime::ConnectionCounts> ProxyDriver::connections_to(const Endpoint& up
 std::vector<Problem> ProxyDriver::problems() const {
     std::vector<Problem> all = certificates_.problems();
     if (Problem disk = proxy_files_.problem()) all.push_back(std::move(disk));
+    if (cache_space_.problem()) all.push_back(cache_space_.problem());
     all.insert(all.end(), weakened_.begin(), weakened_.end());
     if (const Problem& warning = reloads_.found().warning) all.push_back(warning);
     return all;

@@ -11,6 +11,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/cache_space_watch.h"
 #include "app/balancer/foreign_site_watch.h"
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_log.h"
@@ -112,6 +113,7 @@ class ProxyDriver {
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
+    CacheSpaceWatch cache_space_;
     ForeignSiteWatch foreign_;
     StoppedProxyCheck stopped_check_;
     ProxyPing ping_;

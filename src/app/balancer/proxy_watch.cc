@@ -82,7 +82,8 @@ ProxyTraffic::ProxyTraffic(boost::asio::io_context& loop, const Config& config,
 
 void ProxyTraffic::handle_table(const service::RoutingTable& table) {
     if (!counts_) return;
-    const proxy::Routes routes = proxy::routes_of(table);
+    proxy::Routes routes = proxy::routes_of(table);
+    for (const service::Route& offline : table.offline) routes.push_back(&offline);
     counts_->set_routes(routes, source_->names(routes));
 }
 

@@ -326,7 +326,7 @@ const std::array verb_groups{
     VerbGroup{"Sites and machines", {"setup", "serve", "set", "unset", "unserve", "invite"}},
     VerbGroup{"Troubleshooting",
               {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
-    VerbGroup{"Deployments", {"deploy", "drain", "undrain", "maintenance", "weight"}},
+    VerbGroup{"Deployments", {"deploy", "drain", "undrain", "maintenance", "weight", "purge"}},
     VerbGroup{"Reverse proxy", {"routes", "config", "release", "challenge"}},
     VerbGroup{"Cluster",
               {"join", "leave", "force-leave", "revoke", "reload", "seed", "rtt", "reachability"}},

@@ -1,5 +1,5 @@
-// `scrimplb leave`, `join`, `force-leave` and `reload`, for any running node; and `revoke` and
-// `release`, for a load balancer.
+// `scrimplb leave`, `join`, `force-leave`, `purge` and `reload`, for any running node; and
+// `revoke` and `release`, for a load balancer.
 #include <memory>
 #include <string>
 #include <utility>
@@ -45,6 +45,12 @@ constexpr const char* release_footer =
     "to the site at the domain's root path or to a wildcard site, if one exists.\n"
     "Example:\n"
     "  scrimplb release shop.example.com/admin\n";
+
+constexpr const char* purge_footer =
+    "The command returns when no balancer serves an old copy any more. A site that is down then\n"
+    "has no copies to serve.\n"
+    "Example:\n"
+    "  scrimplb purge blog.example.com\n";
 
 constexpr const char* reload_footer =
     "This has the same effect as SIGHUP, but waits for the balancers. It exits with 1 if a file "
@@ -122,6 +128,14 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         ->add_option("app", released->application,
                      "An application, a domain, or a domain with a path")
         ->type_name("APP")
+        ->required();
+
+    const auto [purge, purged] =
+        add("purge", "Empty the cache of a site", purge_footer, [](const NodeWords& words) {
+            return send_node_action(words, "/v1/purge", {{"application", words.application}});
+        });
+    purge->add_option("site", purged->application, "A domain or an application")
+        ->type_name("SITE")
         ->required();
 
     add("reload", "Reload the configuration without a restart", reload_footer,

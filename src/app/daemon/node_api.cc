@@ -22,6 +22,8 @@ void RunningNode::open_api() {
                                                        *peers_.records, peers_.offline)
                                  : nullptr);
     if (balancer()) add_release(api_.router, *routes(), *deliveries(), *peers_.records);
+    if (balancer()) serve_purges(peers_.calls, *routes(), *deliveries());
+    add_purge_route(api_.router, sources, peers_.balancers, peers_.calls);
     start_notifications(sources);
     start_monitoring(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);

@@ -1,0 +1,67 @@
+#include "app/balancer/cache_space_watch.h"
+
+#include <sys/statvfs.h>
+#include <unistd.h>
+
+#include <cstdint>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "problems/node_kinds.h"
+#include "runtime/host/files.h"
+#include "runtime/host/log.h"
+#include "service/routing/site_caches.h"
+
+namespace scrimp::app {
+namespace {
+
+/// The proxy begins to delete copies at twice this size.
+constexpr std::uint64_t free_megabytes_min = 100;
+constexpr std::uint64_t free_inodes_min = 1000;
+constexpr Duration space_check_interval = std::chrono::milliseconds{500};
+
+/// Returns whether the disk is nearly full, and creates or removes the file accordingly.
+Result<bool> pause_if_full(const proxy::CacheFiles& paths) {
+    const auto& [directory, pause_file] = paths;
+    struct statvfs disk{};
+    // The directory does not exist until the proxy has loaded a configuration with a cache.
+    const bool is_full =
+        ::statvfs(directory.c_str(), &disk) == 0 &&
+        (std::uint64_t{disk.f_bavail} * disk.f_frsize < free_megabytes_min << 20U ||
+         (disk.f_files > 0 && disk.f_favail < free_inodes_min));
+    if (is_full) return runtime::write_file(pause_file, "").map([] { return true; });
+    ::unlink(pause_file.c_str());
+    return false;
+}
+
+}  // namespace
+
+CacheSpaceWatch::CacheSpaceWatch(boost::asio::io_context& loop, runtime::FileThread& files,
+                                 proxy::CacheFiles paths)
+    : files_(files), paths_(std::move(paths)), timer_(loop, [this](Instant) { check(); }) {}
+
+void CacheSpaceWatch::handle_table(const service::RoutingTable& table) {
+    const bool is_needed = !paths_.pause_file.empty() && service::has_caches(table);
+    if (std::exchange(is_needed_, is_needed) == is_needed) return;
+    problem_ = {};
+    timer_.arm(is_needed ? runtime::now() : never);
+}
+
+void CacheSpaceWatch::check() {
+    const auto take = [this](const Result<bool>& is_full) {
+        if (!is_needed_) return;
+        timer_.arm(runtime::now() + space_check_interval);
+        const bool was_reported = static_cast<bool>(std::exchange(problem_, {}));
+        if (is_full && !*is_full) return;
+        problem_ = {&problems::disk_failing, paths_.directory,
+                    fmt::format("The disk with {} is nearly full. {}", paths_.directory,
+                                is_full ? "The cache stores nothing."
+                                        : "The cache cannot be paused: " + is_full.error().message),
+                    fmt::format("Free at least {} MB on that disk.", 2 * free_megabytes_min)};
+        if (!was_reported) runtime::log_warning(problem_.text());
+    };
+    files_.run([paths = paths_] { return pause_if_full(paths); }, take);
+}
+
+}  // namespace scrimp::app

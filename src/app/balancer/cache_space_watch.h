@@ -1,0 +1,34 @@
+// Stops the proxy from storing copies while the cache's disk is nearly full. It would otherwise
+// break off each response that it fails to store.
+#pragma once
+
+#include <boost/asio/io_context.hpp>
+
+#include "problems/problem.h"
+#include "proxy/generator/generator.h"
+#include "runtime/host/file_thread.h"
+#include "runtime/loop/timer.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after this object is destroyed.
+class CacheSpaceWatch {
+  public:
+    CacheSpaceWatch(boost::asio::io_context& loop, runtime::FileThread& files,
+                    proxy::CacheFiles paths);
+
+    /// The disk is checked only while the table has a cache.
+    void handle_table(const service::RoutingTable& table);
+    [[nodiscard]] const Problem& problem() const { return problem_; }
+
+  private:
+    void check();
+
+    runtime::FileThread& files_;
+    proxy::CacheFiles paths_;
+    bool is_needed_ = false;
+    Problem problem_;
+    runtime::DeadlineTimer timer_;
+};
+
+}  // namespace scrimp::app
