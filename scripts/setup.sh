@@ -68,13 +68,14 @@ declare -A suite_packages=(
 )
 # Debian 13 has no lexicon.
 [ "$release" != 'debian 12' ] || suite_packages[lexicon]='python3-lexicon python3-dnspython'
-# Only the nightly parts use Ceph.
+# Only the nightly parts use WordPress and Ceph.
+wordpress_packages=(wordpress wordpress-theme-twentytwentythree mariadb-server php-cli php-mysql)
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
 # shellcheck disable=SC2206  # Names of packages.
 test_packages=(g++ "${unit_packages[@]}" "${e2e_packages[@]}" ${suite_packages[@]} serf)
 # This npm package checks the dashboard's accessibility (tests/e2e/harness/axe.py).
 axe_package=axe-core@4.14.1
-bench_packages=(wrk curl nghttp2-client)
+bench_packages=(wrk curl nghttp2-client varnish)
 storm_packages=(g++ libbenchmark-dev libgtest-dev)
 
 # setup PURPOSE…: installs what is missing for these presets and purposes.
@@ -121,6 +122,7 @@ setup_suite() {
         if grep -qE "$pattern" "$@"; then wanted+=(${suite_packages[$pattern]}); fi
     done
     if grep -q 'harness\.radosgw' "$@"; then wanted+=("${ceph_packages[@]}"); fi
+    if grep -q /usr/share/wordpress "$@"; then wanted+=("${wordpress_packages[@]}"); fi
     install_missing "${wanted[@]}"
     if grep -q 'harness\.aws_' "$@"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$@"; then fetch_docker; fi

@@ -62,6 +62,7 @@ class Short(ComposeCase):
         self.assertIn("\n0 problems", vps.try_run("scrimplb doctor").stdout)
         self.check_privileges(vps)
         self.check_crashes(vps)
+        self.check_cache(vps)
         self.check_dashboard(vps)
         self.check_first_guesses(vps)
         self.check_recreation(vps)
@@ -99,6 +100,14 @@ class Short(ComposeCase):
         vps.wait_healthy()
         self.wait_served(vps, "wiki")
         self.assertNotIn("has not listed its containers", vps.logs())
+
+    def check_cache(self, vps):
+        vps.run("scrimplb set shop.example.com cache-lifetime 1h")
+        visit = ("curl --silent --insecure --include --resolve shop.example.com:443:127.0.0.1 "
+                 "https://shop.example.com/")
+        for status in ("MISS", "HIT"):
+            self.assertIn(f"x-cache-status: {status}", vps.run(visit))
+        vps.run("scrimplb unset shop.example.com cache-lifetime")
 
     def check_dashboard(self, vps):
         self.assertNotIn(":9990", run(*vps.machine.enter_network, "ss", "-ltn"))

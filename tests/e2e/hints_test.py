@@ -97,7 +97,7 @@ class Followed(OneMachine):
                 (f"passwd {WEB} ann", 0, 401), (f"set {WEB} basic-auth off", 0, 200),
                 (f"set deny {VISITOR} {WEB}", 0, 403), (f"unset {WEB} blacklist", 0, 200),
                 (f"set {WEB} websocket on", 0, 200), (f"set {WEB} gzip off", 0, 200),
-                (f"set {WEB} --body-limit 50m", 0, 200), (f"set {WEB} cache on", 0, 200),
+                (f"set {WEB} --body-limit 50m", 0, 200), (f"set {WEB} caching on", 0, 200),
                 (f"""set {WEB} add_header X-Note "it's *; (a) & more" """, 0, 200)):
             self.follow(guess, index, typed="secret")
             self.assertEqual(self.lb.get().status, status, guess)

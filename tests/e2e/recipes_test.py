@@ -110,6 +110,22 @@ class Recipes(SetupCase):
             self.follow(commands_of("deployments.md", "Deployments"), backend)
         return balancer, *backends
 
+    def test_the_cache(self):
+        def source(path=""):
+            return re.findall(r"x-cache-status: (\w+)", self.curl(
+                f"curl --silent --insecure --include --connect-to ::{BALANCER} "
+                f"https://blog.example.com/{path}"))
+
+        balancer = self.set_up_balancer()
+        backend = self.set_up_backend(balancer)
+        self.follow(commands_of("cache.md", "Caching"), backend)
+        self.assertEqual([source(), source(), source("api")], [["MISS"], ["HIT"], []])
+        self.assertTrue(any(balancer.root.file("/var/cache/scrimplb-nginx").iterdir()))
+        self.follow(commands_of("cache.md", "Empty the cache"), backend)
+        self.assertEqual([source(), source()], [["MISS"], ["HIT"]])
+        self.wait_for("% from the cache", lambda: source() and balancer.root.try_run(
+            *command_of("cache.md", "scrimplb status").split()).stdout)
+
     def test_a_new_version_without_a_lost_request(self):
         balancer, *backends = self.two_backends()
         deploy, = commands_of("deployments.md", "Zero-downtime restarts")

@@ -293,6 +293,17 @@ class Folder(Feature):
 
 
 @feature
+class Cache(Feature):
+    site = Site("cache", 8012, ("b1", "b2"))
+    options = ("cache", "cache-lifetime")
+    flags = "--cache --cache-lifetime 2s"
+
+    def visitors(self, visitors: Visitors) -> list[Visitor]:
+        identified = super().visitors(visitors)
+        return [*identified, *(dataclasses.replace(each, is_anonymous=True) for each in identified)]
+
+
+@feature
 class Tcp(Feature):
     site = Site("tcp", 8011, ("b1", "b2"), has_tls=False, tcp_port=2222)
     options = ("protocol", "listen-port")

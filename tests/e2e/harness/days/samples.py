@@ -42,7 +42,7 @@ def samples(folder: str, address: str, step: int) -> Options:
         "request-headers": json.dumps({"x-a": str(step), "x-c": None}),
         "weight": "50", "label": "new", "canary": '{"label": "new", "share": 40}',
         "balance": "least-conn", "sticky-cookie": "backend", "backend-keepalive": "false",
-        "underscore-headers": "true",
+        "underscore-headers": "true", "cache": "true", "cache-lifetime": "1h",
         "health-check": '{"type": "http", "path": "/", "interval": "5s", "rise": 1}',
         "connect-timeout": "9s", "read-timeout": "4h", "send-timeout": "2m",
         "body-limit": "20m", "buffer-uploads": "true", "concurrency-limit": "500",

@@ -33,6 +33,8 @@ class Visitor:
     """The time that the application itself takes."""
     is_stranger: bool = False
     """A stranger has no password and comes from an address that the guards reject."""
+    is_anonymous: bool = False
+    """An anonymous visitor has no password either, and so may receive cached copies."""
     listens_to: str = ""
     """The backend to which this visitor keeps a WebSocket. The visitor sends nothing on it."""
     cookie: str = ""
@@ -41,7 +43,7 @@ class Visitor:
 
     def __str__(self) -> str:
         kind = (f"WebSocket to {self.listens_to}" if self.listens_to else
-                "stranger" if self.is_stranger else "GET")
+                "stranger" if self.is_stranger else "anonymous GET" if self.is_anonymous else "GET")
         return f"{kind} at {self.site.name}{self.path}"
 
 
@@ -143,7 +145,7 @@ class Visitors:
     def _request(self, visitor: Visitor) -> Iterator[io.BufferedReader]:
         site = visitor.site
         lines = [f"GET {visitor.path} HTTP/1.1", f"Host: {site.domain}",
-                 *([] if visitor.is_stranger else [_CREDENTIALS]),
+                 *([] if visitor.is_stranger or visitor.is_anonymous else [_CREDENTIALS]),
                  *([f"Cookie: {visitor.cookie}"] if visitor.cookie else []),
                  *(_UPGRADE if visitor.listens_to else []), "", ""]
         with contextlib.ExitStack() as stack:

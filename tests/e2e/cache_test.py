@@ -1,0 +1,419 @@
+"""The option `cache`: what is stored, who receives it, and when it ends."""
+
+import email.utils
+import gzip
+import http.client
+import json
+import os
+import pathlib
+import subprocess
+import threading
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from harness.cached_site import BLOG, CachedSiteCase, page
+from harness.cluster import ENGINES, Cluster
+from harness.wait import wait_until
+
+HOUR, SECOND = "Cache-Control: max-age=3600", "Cache-Control: max-age=1"
+PUBLIC = "Cache-Control: public, max-age=3600"
+ALICE, BOB = {"Cookie": "session=alice"}, {"Cookie": "session=bob"}
+COPIES = "Visitors receive cached copies"
+
+
+def outlast_a_second():
+    time.sleep(2.1)  # nginx counts whole seconds, and includes the last one.
+
+
+class Responses(CachedSiteCase):
+    def test_the_application_decides_what_is_stored(self):
+        self.serve(cache=True)
+        tomorrow = "Expires: " + email.utils.formatdate(time.time() + 86400, usegmt=True)
+        for headers, query, is_stored in (
+                ([HOUR], {}, True), ([tomorrow], {}, True), ([HOUR], {"status": 404}, True),
+                (["Cache-Control: max-age=0, s-maxage=60"], {}, True),
+                ([], {}, False), (["Expires: 0"], {}, False),
+                (["Cache-Control: max-age=60, s-maxage=0"], {}, False),
+                ([HOUR, "Cache-Control: private"], {}, False),
+                (["Cache-Control: No-Store, max-age=60"], {}, False),
+                (["Cache-Control: no-cache", tomorrow], {}, False),
+                ([PUBLIC, "Set-Cookie: a=b"], {}, False), ([HOUR, "Vary: *"], {}, False),
+                (["Cache-Control: private", "X-Accel-Expires: 60"], {}, False),
+                ([HOUR, "Vary: X-Real-IP"], {}, False),
+                ([HOUR, "X-Accel-Buffering: no"], {}, False),
+                ([HOUR], {"size": 10_000_000}, False)):
+            with self.subTest(headers=headers, query=query):
+                url = self.stored(*headers, **query)
+                second = self.get(url)
+                self.assertEqual(second.headers["x-cache-status"], "HIT" if is_stored else "MISS")
+                sent = [each.split(": ")[1] for each in headers if each.startswith("Cache-Control")]
+                self.assertEqual(second.headers.get("cache-control", ""), ", ".join(sent))
+                self.assertEqual([name for name in second.headers if "scrimp" in name], [])
+                self.assertEqual(second.headers["x-content-type-options"], "nosniff")
+        url = self.stored(HOUR, "Vary: Accept-Language")
+        self.assertEqual([self.origin(url, {"Accept-Language": each}) for each in "aba"],
+                         ["MISS", "MISS", "HIT"])
+        url = self.stored(SECOND, 'ETag: "v1"')
+        outlast_a_second()
+        self.assertEqual((self.origin(url), self.get(url).body), ("REVALIDATED", "v1 for anybody"))
+        self.assertEqual(self.get(url, {"If-None-Match": '"v1"'}).status, 304)
+        uncached = page("Cache-Control: no-cache")
+        self.assertEqual(self.get(uncached, {"If-None-Match": '"v1"'}).status, 304)
+        self.assert_nginx_whole()
+        self.assertNotRegex(self.cluster.nginx.log(), r"\[warn\]|invalid header")
+
+    def test_the_owners_lifetime_applies_only_to_public_pages_without_one(self):
+        self.serve(**{"cache-lifetime": "1h"})
+        self.assertEqual(self.origin(self.stored()), "HIT")
+        for headers, query in ((["Cache-Control: private"], {}), (["Set-Cookie: a=b"], {}),
+                               (["Cache-Control: max-age=0"], {}), (["Pragma: no-cache"], {}),
+                               (["Expires: Thu, 19 Nov 1981 08:52:00 GMT"], {}),
+                               ([], {"status": 302}), ([], {"status": 403}), ([], {"status": 500})):
+            self.assertEqual(self.origin(self.stored(*headers, **query)), "MISS", (headers, query))
+        url = page()
+        self.assertEqual([self.get(url, each).body for each in (ALICE, BOB, None, ALICE)],
+                         [f"v1 for {each}" for each in
+                          ("session=alice", "session=bob", "anybody", "session=alice")])
+
+    def test_an_identified_visitor_shares_only_explicitly_public_responses(self):
+        self.serve(cache=True)
+        for name in ("Cookie", "Authorization", "X-Api-Key"):
+            url = self.stored(HOUR)
+            self.assertEqual([self.origin(url, {name: each}) for each in "aab"], 3 * ["MISS"])
+            self.assertEqual(self.get(url).body, "v1 for anybody")
+        url = page(PUBLIC)
+        self.assertEqual([self.origin(url, each) for each in (ALICE, BOB)], ["MISS", "HIT"])
+        self.assertEqual(self.get(url).body, "v1 for anybody")
+        for headers in ([PUBLIC, "Vary: Cookie"], ["Cache-Control: max-age=60, x=public"]):
+            url = page(*headers)
+            self.assertEqual([self.origin(url, ALICE) for _ in range(2)], 2 * ["MISS"], headers)
+
+    def test_a_request_cannot_poison_a_page(self):
+        self.serve(cache=True)
+        forged = {name: "evil.example" for name in (
+            "X-Forwarded-Host", "X-Original-Host", "X-Forwarded-Proto", "X-Forwarded-Port",
+            "X-Real-IP", "X-Forwarded-For", "X-Original-URL", "Forwarded", "X_Forwarded_Host",
+            "Scrimp-Cache")}
+        url = page(HOUR)
+        self.assertEqual(self.origin(url, forged), "MISS")
+        received, = self.blog.received(url)
+        host = f"{BLOG}:{self.cluster.nginx.https_port}"
+        self.assertNotRegex(str(received), "(?i)evil|scrimp-cache|original")
+        self.assertEqual([received[name] for name in (
+            "Host", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-For")],
+            [host, host, "https", "127.0.0.1"])
+        for request in ({"headers": {"Host": f"{BLOG}:1337"}}, {"body": b"q=evil"},
+                        {"headers": {"Origin": "https://evil.example"}}, {"method": "HEAD"},
+                        {"headers": {"X-HTTP-Method-Override": "DELETE"}},
+                        {"headers": {"If-None-Match": '"v1"'}},
+                        {"headers": {"Range": "bytes=0-1"}}):
+            url = page(HOUR)
+            self.get(url, **request)
+            self.assertEqual(self.origin(url), "MISS", request)
+        self.assertEqual(self.origin(url, {"Host": host.upper()}), "HIT")
+
+    def test_one_copy_serves_clients_with_and_without_compression(self):
+        self.serve(cache=True)
+        for first in ("gzip, br", "identity"):
+            url = page(HOUR, size=5000)
+            self.get(url, {"Accept-Encoding": first})
+            self.assertEqual(self.get(url).body.strip(), "v1 for anybody")
+            with self.cluster.client.open(BLOG, self.cluster.nginx.https_port) as connection:
+                connection.sendall(
+                    f"GET {url} HTTP/1.1\r\nHost: {BLOG}:{self.cluster.nginx.https_port}\r\n"
+                    "Accept-Encoding: gzip\r\n\r\n".encode())
+                response = http.client.HTTPResponse(connection)
+                response.begin()
+                self.assertEqual(len(gzip.decompress(response.read())), 5000)
+                self.assertEqual(response.getheader("Vary"), "Accept-Encoding")
+            self.assertEqual(len(self.blog.received(url)), 1)
+
+    def test_streams_and_uploads_pass(self):
+        self.serve(**{"cache-lifetime": "1h"})
+        for kind, accept in (("text/event-stream", "text/event-stream"), ("text/plain", "*/*"),
+                             ("text/event-stream", "*/*"), ("application/x-ndjson", "*/*")):
+            with self.cluster.client.open(BLOG, self.cluster.nginx.https_port, 20) as connection:
+                connection.sendall(f"GET {page(f'Content-Type: {kind}', chunked=1)} HTTP/1.1\r\n"
+                                   f"Host: {BLOG}\r\nAccept: {accept}\r\n\r\n".encode())
+                response = http.client.HTTPResponse(connection)
+                response.begin()
+                self.assertEqual(response.read(14), b"v1 for anybody")  # The stream is still open.
+        self.assertEqual(self.origin(self.stored(), method="POST", body=bytes(3_000_000)), "BYPASS")
+
+    def rush(self, url):
+        with ThreadPoolExecutor(30) as threads:
+            self.assertEqual(set(threads.map(lambda _: self.get(url).body, range(30))),
+                             {"v1 for anybody"})
+
+    def test_a_rush_reaches_the_application_once_for_each_lifetime(self):
+        self.serve(cache=True)
+        url = page("Cache-Control: max-age=5", delay=0.5)
+        self.rush(url)
+        self.assertEqual(len(self.blog.received(url)), 1)
+        time.sleep(6)
+        self.rush(url)
+        self.assertEqual(len(self.blog.received(url)), 2)
+        private = page("Cache-Control: private", delay=0.2)
+        self.rush(private)
+        self.assertEqual(self.origin(private), "BYPASS")
+
+    def test_other_options_apply_to_copies(self):
+        self.serve(**{"cache": True, "sticky-cookie": "backend", "concurrency-limit": 2,
+                      "cors-origins": ["https://app.example"], "paths": ["/", "/shop"],
+                      "strip-prefix": True, "rate-limit": {"rate": "1/m", "burst": 100},
+                      "response-headers": {"Cache-Control": "max-age=60", "X-Frame-Options": None},
+                      "redirects": [{"from": "/old", "to": "/new"}]})
+        url = page(path="/shop/cart")
+        first, second = (self.get(url, {"Origin": "https://app.example"}) for _ in range(2))
+        for response, status in ((first, "MISS"), (second, "HIT")):
+            self.assertEqual([response.headers.get(name) for name in (
+                "x-cache-status", "cache-control", "access-control-allow-origin", "set-cookie",
+                "x-frame-options")], [status, "max-age=60", "https://app.example", None, None])
+        self.assertEqual(len(self.blog.received(url.removeprefix("/shop"))), 1)
+        self.assertIn("backend=", self.get(page(status=403)).headers["set-cookie"])
+        self.assertEqual(self.get("/old").headers["location"], "/new")
+        moved = page(f"Location: http://{BLOG}:{self.blog.port}/in", path="/shop/out", status=302)
+        self.assertEqual(self.get(moved).headers["location"], "/shop/in")
+        self.assertIn(429, {self.get(url).status for _ in range(110)})
+
+
+class Settings(CachedSiteCase):
+    def test_a_trusted_proxy_names_the_visitor_and_the_host(self):
+        self.cluster.balancer.config["load-balancer-config"]["trusted-proxies"] = ["127.0.0.1"]
+        self.serve(cache=True)
+        url = page(HOUR)
+        forwarded = {"X-Forwarded-For": "203.0.113.7", "X-Forwarded-Host": "cdn.example"}
+        self.assertEqual([self.origin(url, each) for each in (forwarded, forwarded, None)],
+                         ["MISS", "HIT", "MISS"])
+        self.assertLessEqual(forwarded.items(), dict(self.blog.received(url)[0]).items())
+
+    def test_the_operators_own_cache_settings_do_not_apply(self):
+        main = pathlib.Path(self.cluster.nginx.main)
+        main.write_text(main.read_text().replace("http {", """http {
+            variables_hash_max_size 4096; proxy_cache_valid any 1h; proxy_cache_min_uses 5;
+            underscores_in_headers on;
+            proxy_ignore_headers Set-Cookie Vary Cache-Control X-Accel-Expires;"""))
+        self.serve(cache=True)
+        self.assertEqual(self.origin(self.stored(HOUR)), "HIT")
+        self.assertEqual(self.origin(self.stored(HOUR, "Set-Cookie: a=b")), "MISS")
+        self.assertEqual(self.origin(self.stored(HOUR, "Vary: X-A"), {"X-A": "b"}), "MISS")
+        url = page(HOUR)
+        self.get(url, {"X_Original_Host": "evil.example", "x_forwarded-host": "evil.example"})
+        self.assertNotIn("evil", str(self.blog.received(url)[0]))
+
+    def test_no_request_fails_when_the_cache_is_switched_or_emptied(self):
+        self.serve()
+        url, is_done = page(SECOND), threading.Event()
+
+        def visit(_):
+            return {self.get(url).status for _ in iter(is_done.is_set, True)}
+
+        with ThreadPoolExecutor(4) as threads:
+            statuses = threads.map(visit, range(4))
+            try:
+                for command in 3 * (("set", BLOG, "cache", "true"), ("purge", BLOG),
+                                    ("unset", BLOG, "cache")):
+                    self.run_on(self.backend, *command)
+                    self.assertNotEqual(self.origin(url), "BYPASS")
+            finally:
+                is_done.set()
+        self.assertEqual(list(statuses), 4 * [{200}])
+
+
+class Ends(CachedSiteCase):
+    def test_a_new_version_replaces_the_copies(self):
+        self.serve(cache=True)
+        url = self.stored(HOUR)
+        self.blog.version = "v2"
+        self.assertEqual(self.get(url).body, "v1 for anybody")
+        self.run_on(self.backend, "deploy", "blog", "--", "true")
+        self.assertEqual(self.get(url).body, "v2 for anybody")
+        for node, version in ((self.backend, "v3"), (self.cluster.balancer, "v4")):
+            self.blog.version = version
+            self.assertIn("is empty", self.run_on(node, "purge", BLOG))
+            self.assertEqual(self.get(url).body, f"{version} for anybody")
+        self.assertIn("No balancer caches", self.run_on(self.backend, "purge", "shop", status=1))
+        self.blog = self.start_blog("v5")
+        self.announce(cache=True)
+        self.run_on(self.backend, "reload")
+        self.assertEqual(self.get(url).body, "v5 for anybody")
+        self.blog.stop()
+        self.announce("other", cache=True)
+        self.run_on(self.backend, "reload", status=None)
+        self.assertEqual(self.get(url).status, 503)
+
+    def test_a_guard_hides_the_copies_for_good(self):
+        self.serve(cache=True)
+        for site in (BLOG + "/admin", BLOG + "/staff", BLOG):
+            url = self.stored(HOUR, path=site.removeprefix(BLOG) + "/x")
+            self.run_on(self.backend, "set", site, "allow", "10.0.0.0/8")
+            self.assertEqual(self.get(url).status, 403)
+            self.assertEqual(self.get(page(HOUR, f"X-Accel-Redirect: {url}")).status, 403)
+            self.run_on(self.backend, "set", site, "allow", "127.0.0.1")
+            self.assertEqual([self.origin(url) for _ in range(2)], [None, None])
+            status = self.run_on(self.cluster.balancer, "status")
+            self.assertEqual("behind a guard" in " ".join(status.split()), site == BLOG)
+            self.run_on(self.backend, "unset", site, "allow")
+            self.assertEqual([self.origin(url) for _ in range(2)], ["MISS", "HIT"])
+
+    def test_maintenance_and_removal_end_the_copies(self):
+        notice = pathlib.Path(self.cluster.directory, "maintenance.html")
+        notice.write_text("<p>Back soon</p>")
+        self.serve(**{"cache": True, "maintenance-page": str(notice)})
+        url = self.stored(HOUR)
+        self.run_on(self.backend, "maintenance on")
+        self.assertIn("Back soon", self.get(url).body)
+        self.run_on(self.backend, "maintenance off")
+        self.assertEqual([self.origin(url) for _ in range(2)], ["MISS", "HIT"])
+        self.site_file.unlink()
+        self.run_on(self.backend, "reload")
+        self.assertEqual(self.get(url).status, 503)
+
+
+class Outages(CachedSiteCase):
+    def prepare(self):
+        self.serve(cache=True)
+        self.url = self.stored(SECOND)
+        self.forbidden = [self.stored(f"{SECOND}, {each}")
+                          for each in ("must-revalidate", "no-store", "private")]
+        outlast_a_second()
+
+    def assert_copies(self, status=503):
+        copy = self.get(self.url)
+        self.assertEqual((copy.status, copy.body, copy.headers.get("x-cache-status")),
+                         (200, "v1 for anybody", "STALE"))
+        self.assertEqual([self.get(url).status for url in (*self.forbidden, page(HOUR))],
+                         4 * [status])
+        self.assertEqual(self.get(self.url, ALICE).status, status)
+
+    def test_copies_are_served_while_the_application_fails(self):
+        self.prepare()
+        self.blog.status = 500
+        self.assert_copies(500)
+        self.blog.stop()
+        self.assert_copies()
+        self.wait_status("down", COPIES)
+        self.blog.status, self.blog.version = 0, "v2"
+        self.blog.start()
+        wait_until(lambda: self.get(self.url).body == "v2 for anybody", 30, "the page is updated")
+
+    def test_a_hung_application_does_not_hold_up_the_copies(self):
+        self.serve(**{"cache": True, "health-check": {
+            "type": "http", "path": "/", "interval": "1s", "timeout": "500ms"}})
+        url = self.stored(SECOND)
+        self.blog.is_running.clear()
+        self.wait_status("down", COPIES)
+        self.cluster.wait_quiet()
+        self.assertEqual(self.origin(url), "STALE")  # The usual timeout is an hour.
+
+    def test_copies_outlast_the_backend_and_a_reboot_of_the_balancer(self):
+        self.prepare()
+        self.backend.kill()
+        self.blog.stop()
+        wait_until(lambda: str(self.blog.port) not in " ".join(self.cluster.nginx.servers()), 60,
+                   "the backend has left")
+        self.cluster.wait_quiet()
+        self.assert_copies()
+        self.cluster.balancer.stop()
+        self.cluster.nginx.stop()
+        self.cluster.nginx.start()
+        self.assert_copies()
+        self.cluster.balancer.start()
+        self.wait_status("down", COPIES)
+        self.cluster.wait_quiet()
+        self.assert_copies()
+        self.run_on(self.cluster.balancer, "purge", BLOG)
+        self.assertEqual(self.get(self.url).status, 503)
+        self.assertNotIn(COPIES, self.run_on(self.cluster.balancer, "status", status=None))
+
+    def test_restarts_of_the_nodes_keep_the_copies(self):
+        self.serve(**{"cache": True, "path-options": [{"path": "/admin", "allow": ["::2"]}]})
+        url = self.stored(HOUR)
+        for node in (self.backend, self.cluster.balancer):
+            node.stop()
+            self.assertEqual(self.origin(url), "HIT")
+            self.assertIn(self.get("/admin").status, (403, 503))
+            node.start()
+            self.wait_status("sites up")
+            wait_until(lambda: self.get("/").status == 200, 30, "the blog is back")
+            self.cluster.wait_quiet()
+            self.assertEqual(self.origin(url), "HIT")
+
+
+class FullDisk(CachedSiteCase):
+    def test_a_full_disk_costs_only_the_cache(self):
+        if os.geteuid() != 0:
+            self.skipTest("only root may mount a file system")
+        target = pathlib.Path(self.cluster.nginx.target)
+        folder = target.with_name(f".{target.name}.cache")
+        folder.mkdir()
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=300m", "none", folder], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", folder], check=True)
+        self.serve(cache=True)
+        self.assertEqual(self.origin(self.stored(HOUR)), "HIT")
+        self.assertNotIn("nearly full", self.run_on(self.cluster.balancer, "status"))
+        subprocess.run(["mount", "-o", "remount,size=8k", folder], check=True)
+        self.wait_status("nearly full")
+        time.sleep(2)  # nginx remembers for a second whether a file exists.
+        url = page(HOUR, size=1_000_000)
+        self.assertEqual([len(self.get(url).body) for _ in range(2)], 2 * [1_000_000])
+        subprocess.run(["mount", "-o", "remount,size=300m", folder], check=True)
+        wait_until(lambda: self.origin(url) == "HIT", 20, "the cache works again")
+
+
+class Figures(CachedSiteCase):
+    def test_each_request_counts_once_and_the_log_names_its_source(self):
+        log = pathlib.Path(self.cluster.directory, "requests.log")
+        self.cluster.balancer.config["load-balancer-config"].update(
+            {"access-log": str(log), "traffic-metrics": True})
+        self.serve(cache=True)
+
+        def figures():
+            (site,), (route,) = (
+                json.loads(self.run_on(self.cluster.balancer, verb, "--format=json"))[key]
+                for verb, key in (("apps", "applications"), ("routes", "routes")))
+            return (site["site"]["requests"]["total"], site["site"]["requests"].get("cached", 0),
+                    route["upstreams"][0]["requests"]["total"])
+
+        wait_until(lambda: self.get("/") and figures()[0], 20, "requests are counted")
+        time.sleep(0.5)
+        before = figures()
+        url = self.stored(HOUR)
+        for _ in range(3):
+            self.get(url)
+        wait_until(lambda: [a - b for a, b in zip(figures(), before)] == [4, 3, 1], 20,
+                   "four requests, of which three are cached")
+        wait_until(lambda: [line["upstream"]
+                            for line in map(json.loads, log.read_text().splitlines())
+                            if line["request"]["uri"] == url]
+                   == [f"blog/{self.blog.address}:{self.blog.port}", *3 * ["blog/cache"]],
+                   20, "the log has each request once")
+        wait_until(lambda: "% from the cache" in self.run_on(self.cluster.balancer, "status", BLOG),
+                   30, "the history shows the share", 0.5)
+        self.blog.stop()
+        self.get(page(path="/lost"))
+        wait_until(lambda: "refused" in self.run_on(self.cluster.balancer, "logs", BLOG), 20,
+                   "the log names the cause", 0.5)
+
+
+class Haproxy(CachedSiteCase):
+    engine = "haproxy"
+
+    def make_cluster(self):
+        return Cluster(engine=ENGINES[self.engine])
+
+    def test_the_site_is_served_without_a_cache(self):
+        self.serve(cache=True)
+        url = page(HOUR)
+        self.assertEqual([self.origin(url) for _ in range(2)], [None, None])
+        self.assertEqual(len(self.blog.received(url)), 2)
+        self.wait_status("'blog'", "without a cache")
+
+
+class Caddy(Haproxy):
+    engine = "caddy"
+
+
+if __name__ == "__main__":
+    unittest.main()
