@@ -9,6 +9,7 @@
 #include "app/balancer/rollout_setup.h"
 #include "app/cluster/log_text.h"
 #include "problems/node_kinds.h"
+#include "runtime/drivers/peer_calls.h"
 #include "service/application/access_control.h"
 #include "service/routing/release_obstacle.h"
 #include "text/text_format.h"
@@ -70,6 +71,7 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
           run_actions();
       }) {
     if (config.has_applications) registry_.set_own_name(config.node_name);
+    registry_.seed_caches(static_cast<std::uint64_t>(runtime::random_call_number()));
     registry_.expect_changes();
     registry_.set_admission(runtime::now(), config.load_balancer_config.admission);
     outliers_.set_ejection(config.load_balancer_config.rotation.rotation.ejects_outliers);

@@ -5,8 +5,10 @@
 // cache, and forwards what it lacks to an origin server on a loopback address. That one forwards
 // like an uncached site, and adds headers that tell the cache exactly what to do.
 //
-// An origin's name contains the epoch, so a worker from before a reload never reaches another site.
-// Requests that the cache cannot handle, and those for which it fails, go directly to the backend.
+// An origin's name contains the epoch. A worker from before a reload therefore never reaches
+// another site, and a local program cannot guess the name to bypass the guards of the site's other
+// paths. Requests that the cache cannot handle, and those for which it fails, go directly to the
+// backend.
 #pragma once
 
 #include <functional>

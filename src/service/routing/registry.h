@@ -127,6 +127,8 @@ class Registry {
     /// Forgets the sites and rules of an application or a domain (is_called()) that no living
     /// backend announces. Also reopens places whose claim lost. Returns whether there was any.
     bool release(Instant now, std::string_view subject);
+    /// See SiteCaches::seed(). Call before restore().
+    void seed_caches(std::uint64_t random);
     /// Makes the cached copies of `subject` (is_called()) unreachable, as far as `member` may
     /// announce its sites. An empty name is this balancer's. Returns the number of emptied routes.
     std::size_t purge(Instant now, std::string_view subject, const std::string& member);

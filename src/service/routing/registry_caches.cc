@@ -48,6 +48,10 @@ bool Registry::State::stays_public(const RoutingTable& next, const Application& 
     });
 }
 
+void Registry::seed_caches(std::uint64_t random) {
+    state_->caches.seed(random);
+}
+
 std::size_t Registry::purge(Instant now, std::string_view subject, const std::string& member) {
     advance(state_->latest, now);
     if (state_->rebuild_at != never) state_->rebuild();

@@ -11,7 +11,8 @@
 namespace scrimp::service {
 namespace {
 
-/// Epochs follow the wall clock, so that a balancer that has lost its state does not repeat one.
+/// Without a seed, epochs follow the wall clock, so that none is repeated after a loss of the
+/// state.
 constexpr std::uint64_t epochs_per_second = 1000;
 
 Application record_key(Application application) {
@@ -116,6 +117,11 @@ void SiteCaches::restore(CacheRecords records) {
     records_ = std::move(records);
     for (const auto& [application, record] : records_)
         latest_epoch_ = std::max(latest_epoch_, record.epoch);
+}
+
+void SiteCaches::seed(std::uint64_t random) {
+    constexpr std::uint64_t beyond_the_clock = std::uint64_t{1} << 51U;
+    latest_epoch_ = std::max(latest_epoch_, random | beyond_the_clock);
 }
 
 void SiteCaches::follow_route(Route& route, const RoutingTable& table,

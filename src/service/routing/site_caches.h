@@ -70,6 +70,9 @@ class SiteCaches {
     };
 
     void restore(CacheRecords records);
+    /// Makes later epochs follow a random number of up to 52 bits. The proxy trusts a local request
+    /// that names an epoch, so nobody must be able to guess one.
+    void seed(std::uint64_t random);
     /// Sets Route::cache. `table.offline` must contain the routes whose backends are announced but
     /// unusable. It receives the routes that serve copies in their place.
     void update(RoutingTable& table, std::vector<CacheCandidate> targets, const Present& present);
