@@ -1,11 +1,13 @@
 """The option `cache`: what is stored, who receives it, and when it ends."""
 
+import contextlib
 import email.utils
 import gzip
 import http.client
 import json
 import os
 import pathlib
+import re
 import subprocess
 import threading
 import time
@@ -201,6 +203,32 @@ class Settings(CachedSiteCase):
         url = page(HOUR)
         self.get(url, {"X_Original_Host": "evil.example", "x_forwarded-host": "evil.example"})
         self.assertNotIn("evil", str(self.blog.received(url)[0]))
+
+    def test_a_limit_without_a_queue_applies_to_a_page_that_skips_the_cache(self):
+        main = pathlib.Path(self.cluster.nginx.main)
+        main.write_text(main.read_text().replace(
+            "http {", "http { limit_conn_zone $remote_addr zone=own:1m; limit_conn own 100;"))
+        self.serve(**{"cache": True, "concurrency-limit": 2})
+        url = page("Cache-Control: private", delay=0.3)
+
+        def rush():
+            with ThreadPoolExecutor(20) as threads:
+                return {(each.status, each.headers.get("x-cache-status"))
+                        for each in threads.map(self.get, 20 * [url])}
+
+        wait_until(lambda: (200, "BYPASS") in rush(), 30, "the page skips the cache")
+        self.assertIn((503, None), rush())
+
+    def test_a_local_program_cannot_guess_the_origin(self):
+        self.serve(cache=True)
+        text = pathlib.Path(self.cluster.nginx.target).read_text()
+        epoch = int(re.search(r'proxy_cache_key "(\d+)', text)[1])
+        self.assertGreater(epoch, 2 ** 51)
+        for guess, status in ((epoch, 200), (epoch + 1, 204)):
+            origin = http.client.HTTPConnection("127.84.0.0", self.cluster.nginx.http_port)
+            with contextlib.closing(origin):
+                origin.request("GET", "/", headers={"Host": f"_{guess}00000.0.{BLOG}"})
+                self.assertEqual(origin.getresponse().status, status)
 
     def test_no_request_fails_when_the_cache_is_switched_or_emptied(self):
         self.serve()

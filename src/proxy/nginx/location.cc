@@ -105,11 +105,8 @@ class PlaceWriter {
                                    (has_cache() ? nginx_cache_location_changes : 0));
         if (speaks_tls(place_.application.protocol))
             text_.line("set $scrimp_destination $http_destination;");
-        if (!options_.concurrency_limit || (has_queue() && !is_named())) {
-            write_counted_site(text_, has_queue() ? "" : place_.site);
-        } else {
-            write_counted_application(text_, place_.application, !has_queue());
-        }
+        // nginx checks a request's limits only once, so the cache must leave that to its fallback.
+        has_cache() && options_.concurrency_limit ? write_counted_site(text_, "") : counter();
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
         if (!options_.client_ca.empty())
@@ -138,6 +135,15 @@ class PlaceWriter {
     }
 
   private:
+    /// Selects the counter of concurrent requests.
+    void counter() {
+        if (!options_.concurrency_limit || (has_queue() && !is_named())) {
+            write_counted_site(text_, has_queue() ? "" : place_.site);
+        } else {
+            write_counted_application(text_, place_.application, !has_queue());
+        }
+    }
+
     [[nodiscard]] bool has_cache() const {
         return place_.route.cache.epoch != 0 && !is_named() && !place_.options.is_cache_origin;
     }
@@ -150,11 +156,13 @@ class PlaceWriter {
         body_limit();
         write_cache_locations(text_, place_, [this] {
             rate_limit();
+            concurrency_limit(/*is_long_lived=*/false);
             compression();
             write_default_headers(text_, place_.plain, options_);
             mirror_origin();
         });
         text_.open("location " + nginx_direct_location(place_));
+        if (options_.concurrency_limit) counter();
     }
 
     /// Ends the location, and writes the named locations that serve the application's content.
