@@ -8,7 +8,6 @@
 #include <fmt/format.h>
 
 #include "problems/node_kinds.h"
-#include "proxy/engines.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/site_caches.h"
@@ -17,7 +16,8 @@
 namespace scrimp::admin {
 
 std::vector<Problem> weakened_options(const proxy::Generator& generator,
-                                      const service::RoutingTable& table) {
+                                      const service::RoutingTable& table,
+                                      std::string_view cache_proxies) {
     using CauseAndFix = std::pair<std::string, std::string>;
     std::map<CauseAndFix, std::set<std::string>> names;
     for (const service::Route& route : table.routes) {
@@ -30,10 +30,7 @@ std::vector<Problem> weakened_options(const proxy::Generator& generator,
         if (route.cache.epoch != 0 || !service::wants_cache(*application.options)) continue;
         if (service::is_cacheable(application)) {
             add("cache: this balancer serves it without a cache",
-                fmt::format("The cache needs {} and an `http-port`.",
-                            proxy::generator_names([](const proxy::Generator& each) {
-                                return each.cache_files != nullptr;
-                            })));
+                fmt::format("The cache needs {} and an `http-port`.", cache_proxies));
         } else if (service::has_guard(*application.options) &&
                    service::paths_of(application).front() == "/") {
             // A guarded path is not reported, because it usually only inherits the option.

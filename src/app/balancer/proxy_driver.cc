@@ -6,6 +6,7 @@
 #include "admin/judgement/weakened_options.h"
 #include "app/engines/engines.h"
 #include "base/strings.h"
+#include "proxy/engines.h"
 #include "proxy/generator/boot_text.h"
 #include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
@@ -103,8 +104,10 @@ void ProxyDriver::roll_out() {
     rollout_.set_container_endpoints(container_endpoints_);
     driver_.handle_table(registry_.table());
     cache_space_.handle_table(registry_.table());
-    const auto told =
-        std::exchange(weakened_, admin::weakened_options(generator_, registry_.table()));
+    const std::string cache_proxies = proxy::generator_names(
+        [](const proxy::Generator& each) { return each.cache_files != nullptr; });
+    const auto told = std::exchange(
+        weakened_, admin::weakened_options(generator_, registry_.table(), cache_proxies));
     for (const Problem& each : weakened_) {
         if (std::ranges::find(told, each) == told.end()) budget_.warning(each.text());
     }
