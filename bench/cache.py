@@ -66,7 +66,8 @@ class Product:
         self.rounds: list[Round] = []
 
     def spawn(self, *command: str) -> Process:
-        environment = {**os.environ, "XDG_DATA_HOME": self.folder, "XDG_CONFIG_HOME": self.folder}
+        home = str(self.folder)
+        environment = {**os.environ, "XDG_DATA_HOME": home, "XDG_CONFIG_HOME": home}
         process = Process(command, self.folder / "log", env=environment, cwd=self.folder)
         self._stack.callback(process.stop)
         return process
@@ -180,7 +181,8 @@ def main(rounds: int) -> int:
         for product in products:
             product.application.stop()
         time.sleep(4 * LIFETIME_SECONDS)
-        return 0 if report(products) else 1
+        are_met = report(products)
+    return 0 if are_met else 1
 
 
 if __name__ == "__main__":
