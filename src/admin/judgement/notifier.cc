@@ -54,8 +54,8 @@ void Notifier::restore(Instant now, const OpenAlerts& open) {
 OpenAlerts Notifier::open_alerts() const {
     OpenAlerts open;
     for (const auto& [key, subject] : subjects_) {
-        if (subject.told != Level::Good && !subject.opened_at)
-            open.emplace(key, subject.told == Level::Degraded);
+        if ((subject.told != Level::Good || subject.is_being_told_down) && !subject.opened_at)
+            open.emplace(key, subject.told != Level::Bad);
     }
     return open;
 }
@@ -109,11 +109,14 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
     const bool is_paid = paid_until_ <= now + (notify_burst - 1) * notify_interval;
     if (due.empty() || is_sending_ || now < retry_at_ || !is_paid) return {};
     is_sending_ = true;
+    for (const Alert& alert : due)
+        subjects_[alert.key].is_being_told_down = level_of(alert) == Level::Bad;
     return due;
 }
 
 void Notifier::handle_sent(Instant now, const std::vector<Alert>& alerts, bool is_success) {
     is_sending_ = false;
+    for (auto& [key, subject] : subjects_) subject.is_being_told_down = false;
     if (!is_success) {
         retry_pause_ = Backoff{notify_retry_min, notify_interval}.after(retry_pause_);
         retry_at_ = now + retry_pause_;

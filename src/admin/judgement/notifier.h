@@ -43,6 +43,8 @@ class Notifier {
   public:
     /// Takes the open alerts of the previous run, so that their end is reported.
     void restore(Instant now, const OpenAlerts& open);
+    /// An alert that is being sent may or may not arrive, and is listed as degraded. After a
+    /// restart, its end is then reported, and it is repeated if the subject is still down.
     [[nodiscard]] OpenAlerts open_alerts() const;
     /// Returns true if a change is waiting to be sent.
     [[nodiscard]] bool has_pending() const { return has_pending_; }
@@ -65,6 +67,7 @@ class Notifier {
         std::optional<bool> peer_told_bad{};
         Instant seen_at{};
         std::optional<Instant> opened_at{};
+        bool is_being_told_down = false;
     };
 
     [[nodiscard]] static Level level_of(const Alert& alert);

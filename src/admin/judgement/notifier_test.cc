@@ -52,6 +52,19 @@ TEST_F(Notifying, an_alert_of_the_previous_run_is_ended_but_not_repeated) {
     EXPECT_TRUE(notifier.open_alerts().empty());
 }
 
+TEST_F(Notifying, an_alert_that_a_restart_interrupts_is_ended_or_repeated) {
+    Notifier previous;
+    const std::vector<Alert> down{{"shop", true, "down"}};
+    EXPECT_TRUE(previous.update(Instant{} + 1s, down, 0).empty());
+    EXPECT_EQ(previous.update(Instant{} + 1min, down, 0).size(), 1U);
+    for (const bool is_down : {false, true}) {
+        notifier.restore(Instant{} + 1h, previous.open_alerts());
+        EXPECT_EQ(pass(1min, is_down), std::vector<std::string>{is_down ? "down" : "up"});
+    }
+    previous.handle_sent(Instant{} + 1min, down, /*is_success=*/false);
+    EXPECT_TRUE(previous.open_alerts().empty());
+}
+
 TEST_F(Notifying, a_site_is_reported_again_only_if_it_gets_worse_or_is_removed) {
     std::vector<std::string> sent;
     for (int second = 0; second < 900; ++second) {
