@@ -115,6 +115,8 @@ RoutingTable with_offline_routes(RoutingTable table) {
 
 void SiteCaches::restore(CacheRecords records) {
     records_ = std::move(records);
+    // The epochs after a stored one may have been used and ended, so a seed takes precedence.
+    if (latest_epoch_ != 0) return;
     for (const auto& [application, record] : records_)
         latest_epoch_ = std::max(latest_epoch_, record.epoch);
 }

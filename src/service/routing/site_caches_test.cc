@@ -158,5 +158,16 @@ TEST(Purge, succeeds_only_if_no_balancer_can_still_serve_a_copy) {
     EXPECT_FALSE(purge_outcome("blog", {{"a", PurgeResponse{1, {Delivery::State::Stuck}}}}));
 }
 
+TEST_F(CachedBlog, epochs_do_not_continue_from_a_stored_one_after_a_restart) {
+    const std::uint64_t stored = (std::uint64_t{1} << 51U) + 100;
+    SiteCaches caches;
+    caches.seed(1);
+    caches.restore({{blog(1, {}), CacheRecord{.epoch = stored}}});
+    RoutingTable table;
+    table.routes.push_back({.application = blog(), .upstreams = {}});
+    caches.update(table, {}, SiteCaches::Present());
+    EXPECT_EQ(table.routes[0].cache.epoch, stored - 98);
+}
+
 }  // namespace
 }  // namespace scrimp::service
