@@ -10,6 +10,8 @@ from harness.process import run  # type: ignore
 
 PADDING_BYTES = 400
 """Stands in for the URLs, policies and certificate transparency proofs of a public authority."""
+CA_EXTENSIONS = ("basicConstraints=critical,CA:true", "keyUsage=critical,keyCertSign")
+"""Python 3.13 rejects an authority that has no key usage."""
 
 
 class Authority:
@@ -19,9 +21,8 @@ class Authority:
         folder.mkdir()
         self._folder = folder
         self.root = folder / "root.crt"
-        is_authority = "basicConstraints=critical,CA:true"
-        self._issue("root", None, ["rsa:4096"], is_authority)
-        self._issue("intermediate", "root", ["ec", "-pkeyopt", "group:P-384"], is_authority)
+        self._issue("root", None, ["rsa:4096"], *CA_EXTENSIONS)
+        self._issue("intermediate", "root", ["ec", "-pkeyopt", "group:P-384"], *CA_EXTENSIONS)
 
     def issue_all(self, domains: Iterable[str]) -> None:
         """Issues the certificates ahead of their use, on all cores."""
@@ -35,9 +36,10 @@ class Authority:
         return "".join((self._folder / name).read_text()
                        for name in (f"{domain}.crt", "intermediate.crt", f"{domain}.key"))
 
-    def _issue(self, name: str, issuer: str | None, key: list[str], extension: str) -> None:
+    def _issue(self, name: str, issuer: str | None, key: list[str], *extensions: str) -> None:
         signer = ["-CA", f"{issuer}.crt", "-CAkey", f"{issuer}.key"] if issuer else []
         padding = f"2.999.1=ASN1:FORMAT:HEX,OCTETSTRING:{os.urandom(PADDING_BYTES).hex()}"
+        added = [word for each in (*extensions, padding) for word in ("-addext", each)]
         run("openssl", "req", "-x509", "-config", os.devnull, "-nodes", "-days", "89", *signer,
-            "-newkey", *key, "-subj", f"/CN={name}", "-addext", extension, "-addext", padding,
+            "-newkey", *key, "-subj", f"/CN={name}", *added,
             "-keyout", f"{name}.key", "-out", f"{name}.crt", cwd=self._folder)
