@@ -139,7 +139,7 @@ class Output(TaskCase):
         machine = self.set_up_balancer()
         self.run_application(machine)
         self.follow(machine, commands_of("deployments.md", "Deployments"))
-        deploy, = commands_of("deployments.md", "Zero-downtime restarts")
+        deploy = commands_of("deployments.md", "Zero-downtime restarts")[0]
         output = self.type(machine, deploy.replace("systemctl restart shop", "true"))
         self.assert_shown(output, machine, section_of("deployments.md", "Zero-downtime restarts"))
 

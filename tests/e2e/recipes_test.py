@@ -128,7 +128,7 @@ class Recipes(SetupCase):
 
     def test_a_new_version_without_a_lost_request(self):
         balancer, *backends = self.two_backends()
-        deploy, = commands_of("deployments.md", "Zero-downtime restarts")
+        deploy = commands_of("deployments.md", "Zero-downtime restarts")[0]
         drain, *others = commands_of("deployments.md", "Drain a backend")
         with self.load() as load:
             for backend in backends:
