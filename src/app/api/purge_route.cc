@@ -1,4 +1,5 @@
 // The call "purge" on a balancer, and POST /v1/purge on any node.
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -55,9 +56,10 @@ void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries&
 }
 
 void add_purge_route(HttpRouter& router, const AdminSources& sources,
-                     const service::BalancerList& balancers, runtime::PeerCalls& calls) {
-    const auto purge = [sources, &balancers, &calls](const admin::Request& request,
-                                                     const auto& reply) {
+                     const service::BalancerList& balancers, runtime::PeerCalls& calls,
+                     const std::function<std::vector<admin::OfflineRow>()>& absent_balancers) {
+    const auto purge = [sources, &balancers, &calls, absent_balancers](
+                           const admin::Request& request, const auto& reply) {
         std::string site;
         const Result<void> read = read_body(request.body, [&site](Fields& fields) {
             site = site_subject(fields.trimmed_text("application").value_or(""));
@@ -67,11 +69,7 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
         if (!read) return reply->send(admin::problem(400, read.error().message));
         const auto responses = std::make_shared<service::PurgeResponses>();
         // The proxy of a balancer continues to run without its node.
-        for (const admin::OfflineRow& machine : sources.offline()) {
-            if (machine.role == service::Role::LoadBalancer &&
-                !balancers.all().contains(machine.name))
-                (*responses)[machine.name];
-        }
+        for (const admin::OfflineRow& machine : absent_balancers()) (*responses)[machine.name];
         std::map<std::string, Json> requests;
         for (const std::string& name : caching_balancers(sources, balancers, calls.self()))
             requests[name] = struct_json(service::PurgeRequest{site});

@@ -135,7 +135,8 @@ void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliver
 // purge_route.cc: POST /v1/purge empties the cache of `application` on every balancer, on any node.
 
 void add_purge_route(HttpRouter& router, const AdminSources& sources,
-                     const service::BalancerList& balancers, runtime::PeerCalls& calls);
+                     const service::BalancerList& balancers, runtime::PeerCalls& calls,
+                     const std::function<std::vector<admin::OfflineRow>()>& absent_balancers);
 /// Lets this balancer respond to the calls of that route.
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries);
 

@@ -23,7 +23,8 @@ void RunningNode::open_api() {
                                  : nullptr);
     if (balancer()) add_release(api_.router, *routes(), *deliveries(), *peers_.records);
     if (balancer()) serve_purges(peers_.calls, *routes(), *deliveries());
-    add_purge_route(api_.router, sources, peers_.balancers, peers_.calls);
+    add_purge_route(api_.router, sources, peers_.balancers, peers_.calls,
+                    [this] { return absent_balancers(); });
     start_notifications(sources);
     start_monitoring(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
@@ -41,13 +42,14 @@ void RunningNode::open_api() {
     if (config_.admin_listen) api_.router.open(*config_.admin_listen, config_.admin_token_file);
 }
 
+std::vector<admin::OfflineRow> RunningNode::absent_balancers() const {
+    std::vector<admin::OfflineRow> rows = peers_.offline.absent_balancers();
+    std::erase_if(rows, [this](const auto& row) { return peers_.records->is_forgotten(row.name); });
+    return rows;
+}
+
 void RunningNode::start_notifications(const AdminSources& sources) {
-    const auto absent = [this] {
-        std::vector<admin::OfflineRow> rows = peers_.offline.absent_balancers();
-        std::erase_if(rows,
-                      [this](const auto& row) { return peers_.records->is_forgotten(row.name); });
-        return rows;
-    };
+    const auto absent = [this] { return absent_balancers(); };
     api_.alerts = std::make_unique<NotifySender>(api_.router, live_, files_);
     if (balancer()) {
         balancing_.notifier = std::make_unique<NotifyDriver>(loop_, sources, peers_.balancers,

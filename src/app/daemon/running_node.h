@@ -182,6 +182,8 @@ class RunningNode {
 
     // node_api.cc: the HTTP routes.
     void open_api();
+    /// Returns the balancers that have failed or left, except those that `force-leave` has removed.
+    [[nodiscard]] std::vector<admin::OfflineRow> absent_balancers() const;
     void start_notifications(const AdminSources& sources);
     void start_monitoring(const AdminSources& sources);
     void start_visits();

@@ -21,8 +21,8 @@ Result<std::string> purge_outcome(const std::string& site, const PurgeResponses&
     for (const auto& [balancer, response] : responses) {
         if (!response) {
             return fail(fmt::format(
-                "{} does not respond, and may still have copies of {}. Repeat this command when "
-                "that balancer is back.",
+                "{0} does not respond, and may still have copies of {1}. Repeat this command when "
+                "that balancer is back. If it is gone for good, run `scrimplb force-leave {0}`.",
                 printable(balancer), name));
         }
         // A refusal concerns other applications, or closes this one.
