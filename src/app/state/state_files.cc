@@ -52,6 +52,13 @@ std::size_t hash_of_rules(const service::RoutingMemory& routing) {
     return sum;
 }
 
+/// Returns true if the file reached this disk later than the node wrote it, as a backup does.
+bool is_restored_copy(const std::string& path, std::int64_t written_at) {
+    constexpr std::int64_t write_seconds_max = 5;
+    struct stat file{};
+    return ::stat(path.c_str(), &file) != 0 || file.st_ctime > written_at + write_seconds_max;
+}
+
 service::Delivery write_is_pending() {
     return service::pending_delivery("The change is still being saved to disk.");
 }
@@ -132,6 +139,8 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
         routing_before_.is_incomplete = routing_before_.lacks_changes = true;
         return std::nullopt;
     }
+    // The caches may have been emptied since the backup was made.
+    if (is_restored_copy(path_, stamp_.at)) routing_before_.caches.clear();
     if (!is_of_other_cluster()) return *std::move(members);
     if (!members->empty()) {
         runtime::log_warning(
