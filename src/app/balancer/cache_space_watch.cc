@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <utility>
 
 #include <fmt/format.h>
@@ -16,22 +18,22 @@
 namespace scrimp::app {
 namespace {
 
-/// The proxy begins to delete copies at twice this size.
-constexpr std::uint64_t free_megabytes_min = 100;
-constexpr std::uint64_t free_inodes_min = 1000;
 constexpr Duration space_check_interval = std::chrono::milliseconds{500};
+
+bool has_full_disk(const std::string& directory) {
+    struct statvfs disk{};
+    // The directory does not exist until the proxy has loaded a configuration with a cache.
+    if (::statvfs(directory.c_str(), &disk) != 0) return false;
+    return !service::leaves_room_for_copies(
+        std::uint64_t{disk.f_bavail} * disk.f_frsize,
+        disk.f_files > 0 ? std::optional<std::uint64_t>(disk.f_favail) : std::nullopt);
+}
 
 /// Returns whether the disk is nearly full, and creates or removes the file accordingly.
 Result<bool> pause_if_full(const proxy::CacheFiles& paths) {
-    const auto& [directory, pause_file] = paths;
-    struct statvfs disk{};
-    // The directory does not exist until the proxy has loaded a configuration with a cache.
-    const bool is_full =
-        ::statvfs(directory.c_str(), &disk) == 0 &&
-        (std::uint64_t{disk.f_bavail} * disk.f_frsize < free_megabytes_min << 20U ||
-         (disk.f_files > 0 && disk.f_favail < free_inodes_min));
-    if (is_full) return runtime::write_file(pause_file, "").map([] { return true; });
-    ::unlink(pause_file.c_str());
+    if (has_full_disk(paths.directory))
+        return runtime::write_file(paths.pause_file, "").map([] { return true; });
+    ::unlink(paths.pause_file.c_str());
     return false;
 }
 
@@ -58,7 +60,8 @@ void CacheSpaceWatch::check() {
                     fmt::format("The disk with {} is nearly full. {}", paths_.directory,
                                 is_full ? "The cache stores nothing."
                                         : "The cache cannot be paused: " + is_full.error().message),
-                    fmt::format("Free at least {} MB on that disk.", 2 * free_megabytes_min)};
+                    fmt::format("Free at least {} MB on that disk.",
+                                2 * service::cache_free_megabytes_min)};
         if (!was_reported) runtime::log_warning(problem_.text());
     };
     files_.run([paths = paths_] { return pause_if_full(paths); }, take);

@@ -23,7 +23,7 @@ void Registry::State::settle_caches(RoutingTable& next, TableBuild& build) {
     const auto is_away = [&](const Application& application) {
         return !lost_guards && is_vacant(application) && stays_public(next, application);
     };
-    caches.update(next, std::move(build.targets), {unix_now(), is_member, is_guarded, is_away});
+    caches.update(next, std::move(build.targets), {is_member, is_guarded, is_away});
 }
 
 bool Registry::State::is_vacant(const Application& application) const {

@@ -11,10 +11,6 @@
 namespace scrimp::service {
 namespace {
 
-/// Without a seed, epochs follow the wall clock, so that none is repeated after a loss of the
-/// state.
-constexpr std::uint64_t epochs_per_second = 1000;
-
 Application record_key(Application application) {
     Options options = *application.options;
     options.application_host.clear();
@@ -100,6 +96,12 @@ bool is_cacheable(const Application& application) {
            !is_grpc(application.protocol) && !has_guard(*application.options);
 }
 
+bool leaves_room_for_copies(std::uint64_t free_bytes, std::optional<std::uint64_t> free_inodes) {
+    constexpr std::uint64_t free_inodes_min = 1000;
+    return free_bytes >= cache_free_megabytes_min << 20U &&
+           free_inodes.value_or(free_inodes_min) >= free_inodes_min;
+}
+
 bool has_caches(const RoutingTable& table) {
     const auto has_cache = [](const Route& route) { return route.cache.epoch != 0; };
     return !table.offline.empty() || std::ranges::any_of(table.routes, has_cache);
@@ -115,15 +117,10 @@ RoutingTable with_offline_routes(RoutingTable table) {
 
 void SiteCaches::restore(CacheRecords records) {
     records_ = std::move(records);
-    // The epochs after a stored one may have been used and ended, so a seed takes precedence.
-    if (latest_epoch_ != 0) return;
-    for (const auto& [application, record] : records_)
-        latest_epoch_ = std::max(latest_epoch_, record.epoch);
 }
 
 void SiteCaches::seed(std::uint64_t random) {
-    constexpr std::uint64_t beyond_the_clock = std::uint64_t{1} << 51U;
-    latest_epoch_ = std::max(latest_epoch_, random | beyond_the_clock);
+    latest_epoch_ = random;
 }
 
 void SiteCaches::follow_route(Route& route, const RoutingTable& table,
@@ -131,18 +128,25 @@ void SiteCaches::follow_route(Route& route, const RoutingTable& table,
                               CacheRecord& record) {
     const auto announced = targets_of(route.application, targets);
     notice_releases(announced, present, record);
+    const auto is_routed = [&route](const CacheCandidate& target) {
+        return std::ranges::any_of(route.upstreams, [&target](const Upstream& each) {
+            return each.member_name == *target.member && each.endpoint == target.endpoint;
+        });
+    };
+    const bool uses_standby = std::ranges::any_of(announced, [&](const auto& each) {
+        return is_standby(*each.second->application) && is_routed(*each.second);
+    });
     std::set<CachedTarget> current;
     bool has_new_version = false;
     bool has_healthy = false;
     route.cache.is_failing = true;
     for (const auto& [identity, target] : announced) {
-        const bool is_routed = std::ranges::any_of(route.upstreams, [&](const Upstream& each) {
-            return each.member_name == identity.member && each.endpoint == target->endpoint;
-        });
         const bool is_known = record.targets.contains(identity);
-        if (target->health != TargetHealth::TakenOut && (is_routed || is_known))
+        // A primary and its standby may have different data, so they never share an epoch.
+        const bool may_return = is_known && is_standby(*target->application) == uses_standby;
+        if (target->health != TargetHealth::TakenOut && (may_return || is_routed(*target)))
             current.insert(identity);
-        if (!is_routed) continue;
+        if (!is_routed(*target)) continue;
         has_healthy |= target->health == TargetHealth::Healthy;
         has_new_version |= target->health == TargetHealth::Healthy && !is_known;
         route.cache.is_failing &= target->health == TargetHealth::Failing;
@@ -153,8 +157,7 @@ void SiteCaches::follow_route(Route& route, const RoutingTable& table,
     // During an outage, a guarded path may be closed, which hides its guard.
     if (has_new_guard || has_healthy) record.guarded_paths = std::move(guarded);
     if (record.epoch == 0 || has_new_version || has_new_guard) {
-        const auto now = static_cast<std::uint64_t>(present.now);
-        record.epoch = latest_epoch_ = std::max(latest_epoch_ + 1, now * epochs_per_second);
+        record.epoch = ++latest_epoch_;
         record.targets = std::move(current);
     }
     route.cache.epoch = record.epoch;

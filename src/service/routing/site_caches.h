@@ -2,8 +2,9 @@
 //
 // The proxy cannot delete copies, so each cached route has an epoch that is part of their keys. A
 // new epoch begins when the route's options or domains change, when one of its paths gets a guard,
-// and when a healthy target may run another version: it is new, or a target was drained or removed.
-// A crash changes nothing, so the copies outlast an outage.
+// and when a healthy target may run another version: it is new, it takes over from a standby or its
+// primary, or a target was drained or removed. A crash changes nothing, so the copies outlast an
+// outage.
 //
 // Cost: none without cached routes, otherwise O(n log n) of the announced applications.
 #pragma once
@@ -12,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -25,6 +27,12 @@ namespace scrimp::service {
 [[nodiscard]] bool wants_cache(const Options& options);
 /// Returns true if the application asks for a cache, forwards HTTP, and has no guard.
 [[nodiscard]] bool is_cacheable(const Application& application);
+
+/// The proxy begins to delete copies at twice this size.
+inline constexpr std::uint64_t cache_free_megabytes_min = 100;
+/// Returns false if the cache must pause. Some file systems do not count inodes.
+[[nodiscard]] bool leaves_room_for_copies(std::uint64_t free_bytes,
+                                          std::optional<std::uint64_t> free_inodes);
 
 [[nodiscard]] bool has_caches(const RoutingTable& table);
 /// Returns the table as the proxy serves it. Each offline site is a route to a port without a
@@ -61,7 +69,6 @@ struct CacheCandidate {
 class SiteCaches {
   public:
     struct Present {
-        std::int64_t now = 0;  ///< In Unix seconds.
         std::function<bool(const std::string& member)> is_member;
         /// Whether a guard is remembered for one of the application's sites.
         std::function<bool(const Application&)> is_guarded;
@@ -70,8 +77,8 @@ class SiteCaches {
     };
 
     void restore(CacheRecords records);
-    /// Makes later epochs follow a random number of up to 52 bits. The proxy trusts a local request
-    /// that names an epoch, so nobody must be able to guess one.
+    /// Makes later epochs follow a random number of up to 52 bits. Call it in every run: an epoch
+    /// must never be used twice, and the proxy trusts a local request that names one.
     void seed(std::uint64_t random);
     /// Sets Route::cache. `table.offline` must contain the routes whose backends are announced but
     /// unusable. It receives the routes that serve copies in their place.

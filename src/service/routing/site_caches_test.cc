@@ -92,6 +92,16 @@ TEST_F(CachedBlog, gets_new_copies_when_a_backend_joins_or_is_drained_but_not_wh
     EXPECT_EQ(announce({blog()}, {Availability::Draining, std::string(reason::draining)}), "new");
 }
 
+TEST_F(CachedBlog, gets_new_copies_at_each_switch_between_a_primary_and_its_standby) {
+    registry_->set_rotation(now_, {.failback_delay = {}});
+    EXPECT_EQ(announce({blog(8080, {.standby = true, .cache = true})}, {}, "b2"), "kept");
+    for (int round = 0; round < 2; ++round) {
+        now_ += std::chrono::minutes{10};
+        EXPECT_EQ(announce({blog()}, unhealthy_), "new");
+        EXPECT_EQ(announce({blog()}), "new");
+    }
+}
+
 TEST_F(CachedBlog, has_no_copies_behind_a_guard_or_after_it) {
     Options guarded{.cache = true};
     refuse_everybody(guarded);
@@ -159,14 +169,21 @@ TEST(Purge, succeeds_only_if_no_balancer_can_still_serve_a_copy) {
 }
 
 TEST_F(CachedBlog, epochs_do_not_continue_from_a_stored_one_after_a_restart) {
-    const std::uint64_t stored = (std::uint64_t{1} << 51U) + 100;
     SiteCaches caches;
-    caches.seed(1);
-    caches.restore({{blog(1, {}), CacheRecord{.epoch = stored}}});
+    caches.seed(10);
+    caches.restore({{blog(1, {}), CacheRecord{.epoch = 100}}});
     RoutingTable table;
     table.routes.push_back({.application = blog(), .upstreams = {}});
     caches.update(table, {}, SiteCaches::Present());
-    EXPECT_EQ(table.routes[0].cache.epoch, stored - 98);
+    EXPECT_EQ(table.routes[0].cache.epoch, 11U);
+}
+
+TEST(CacheSpace, needs_100_megabytes_and_1000_inodes_if_those_are_counted) {
+    constexpr std::uint64_t enough = std::uint64_t{100} << 20U;
+    EXPECT_TRUE(leaves_room_for_copies(enough, 1000));
+    EXPECT_TRUE(leaves_room_for_copies(enough, std::nullopt));
+    EXPECT_FALSE(leaves_room_for_copies(enough - 1, 1000));
+    EXPECT_FALSE(leaves_room_for_copies(enough, 999));
 }
 
 }  // namespace
