@@ -38,8 +38,9 @@ void write_zone(Text& text, const RenderOptions& options) {
 }
 
 constexpr std::string_view request_maps =
-    R"nginx(# A request to a cached site goes to @scrimp_cache, or else to @scrimp_direct. The cache forwards
-# what it lacks to a server on a loopback address, whose headers tell the cache what to store.
+    R"nginx(# A request to a cached site goes to @scrimp_cache_N, or else to @scrimp_direct_N, where N numbers the
+# site. The cache forwards what it lacks to a server on a loopback address, whose headers tell the
+# cache what to store.
 #
 # Whether a request has a header that identifies its visitor.
 map "$http_cookie$http_authorization$http_x_api_key$http_api_key$http_apikey$http_x_auth_token$http_x_access_token$http_private_token$http_cf_access_jwt_assertion" $scrimp_visitor {

@@ -106,7 +106,11 @@ class PlaceWriter {
         if (speaks_tls(place_.application.protocol))
             text_.line("set $scrimp_destination $http_destination;");
         // nginx checks a request's limits only once, so the cache must leave that to its fallback.
-        has_cache() && options_.concurrency_limit ? write_counted_site(text_, "") : counter();
+        if (has_cache() && options_.concurrency_limit) {
+            write_counted_site(text_, "");
+        } else {
+            counter();
+        }
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
         if (!options_.client_ca.empty())
