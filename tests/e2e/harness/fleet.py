@@ -335,8 +335,8 @@ class Balancer(Host):
     def wait_for_old_workers(self) -> None:
         """For a moment after a reload, nginx's old worker accepts connections beside the new."""
         def accepting() -> int:
-            return sum("shutting down" not in read(f"/proc/{worker}/cmdline")
-                       for worker in self.proxy.workers())
+            return sum("shutting down" not in title and "cache" not in title for title in (
+                read(f"/proc/{worker}/cmdline") for worker in self.proxy.workers()))
 
         if ENGINE == "nginx":
             wait_until(lambda: accepting() == 1, PATIENCE, "only the new worker accepts")

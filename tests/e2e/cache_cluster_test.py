@@ -1,0 +1,81 @@
+"""The cache with a second balancer, with a standby, and after a restore of the state."""
+
+import pathlib
+import shutil
+import time
+import unittest
+
+from harness.case import WEB
+from harness.fleet import FAILED, PATIENCE, FleetCase, site
+from harness.wait import wait_until
+
+
+def source_of(balancer):
+    return balancer.get(path="/page").headers.get("x-cache-status")
+
+
+class CachedCluster(FleetCase):
+    def serve(self, *balancers):
+        backend = self.backend("b1", site(cache_lifetime="1h"))
+        self.wait_together()
+        for each in balancers:
+            each.wait_answered_by(backend)
+            self.assertEqual([source_of(each), source_of(each)], ["MISS", "HIT"])
+        return backend
+
+    def test_purge_empties_every_balancer_or_fails(self):
+        first, second = self.balancer(), self.balancer("lb2")
+        backend = self.serve(first, second)
+        for node in (backend, first):
+            node.must("purge", WEB)
+            self.assertEqual([source_of(first), source_of(second)], ["MISS", "MISS"])
+        second.stop()
+        wait_until(lambda: "lb2" not in backend.members(), PATIENCE, "lb2 has left")
+        self.assertIn("lb2 does not respond", backend.must("purge", WEB, status=FAILED))
+        self.assertEqual([source_of(first), source_of(second)], ["MISS", "HIT"])
+        second.start()
+        self.wait_together()
+        backend.must("purge", WEB)
+        self.assertEqual(source_of(second), "MISS")
+        second.crash()
+        backend.wait_offline("lb2")
+        self.assertIn("scrimplb force-leave lb2", backend.must("purge", WEB, status=FAILED))
+        backend.must("force-leave", "lb2")
+        backend.must("purge", WEB)
+
+    def test_a_standby_and_its_primary_do_not_share_their_copies(self):
+        balancer = self.balancer(failback_delay="0s")
+        primary = self.serve(balancer)
+        standby = self.backend("b2", site(cache_lifetime="1h", standby=True))
+        wait_until(lambda: balancer.upstreams().get("b2", {}).get("state") == "healthy", PATIENCE,
+                   "the standby is ready")
+        self.assertEqual(source_of(balancer), "HIT")
+        for change, serving in ((primary.server.stop, standby), (primary.server.start, primary)):
+            change()
+            wait_until(lambda name=serving.name: balancer.get(path="/page").backend == name,
+                       PATIENCE, f"{serving.name} serves the page")
+            balancer.wait_for_old_workers()
+            self.assertEqual(balancer.get(path="/page").backend, serving.name)
+            self.assertEqual(source_of(balancer), "HIT")
+
+    def test_a_restored_state_does_not_bring_back_purged_copies(self):
+        balancer = self.balancer()
+        backend = self.serve(balancer)
+        state, backup = balancer.config["state-dir"], pathlib.Path(self.directory, "backup")
+        balancer.stop()
+        shutil.copytree(state, backup)
+        time.sleep(7)  # A file counts as restored if it is over five seconds newer than its text.
+        for is_restored in (False, True):
+            if is_restored:
+                shutil.copytree(backup, state, dirs_exist_ok=True)
+            balancer.start()
+            self.wait_together()
+            balancer.wait_answered_by(backend)
+            backend.must("reload")
+            self.assertEqual(source_of(balancer), "MISS" if is_restored else "HIT")
+            backend.must("purge", WEB)
+            balancer.stop()
+
+
+if __name__ == "__main__":
+    unittest.main()
