@@ -80,16 +80,17 @@ service::StepResult visit_addresses(const service::StepRequest& step) {
 }  // namespace
 
 service::StepResult check_domain(const service::StepRequest& step) {
-    if (step.step == service::OrderStep::Visit) return visit_addresses(step);
+    const bool is_visit = step.step == service::OrderStep::Visit;
+    if (is_visit && !step.addresses.empty()) return visit_addresses(step);
     const std::string& domain = step.domain;
-    if (domain.starts_with('*')) {
+    if (domain.starts_with('*') && !is_visit) {
         return {StepFate::NoRecord,
                 "a wildcard is validated by DNS, and " + domain +
                     " is outside the zone of public-dns: add a CNAME record from " +
                     service::challenge_name_of(domain) + " to " +
                     service::challenge_name_of(step.zone.name)};
     }
-    const bool needs_public = step.authority.is_public;
+    const bool needs_public = step.authority.is_public && !is_visit;
     const auto is_private = [](const auto& each) { return is_allowed(each, private_networks()); };
     auto addresses =
         look_up_addresses({.end = std::chrono::steady_clock::now() + 2 * check_longest},
@@ -116,6 +117,7 @@ service::StepResult check_domain(const service::StepRequest& step) {
     bool is_ours = false;
     for (const Endpoint& address : addresses) {
         const Reply reply = reply_at(client, step, address, !needs_public);
+        if (reply == Reply::BotCheck && is_visit) return {StepFate::Uncertain};
         if (reply == Reply::Foreign || reply == Reply::BotCheck) {
             return {StepFate::NotOurs,
                     record_of(domain, address) +
