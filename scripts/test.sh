@@ -42,7 +42,9 @@ build_other_needs() {
     done
     if is_needed packages && [ ! -d "${SCRIMP_PACKAGES:-}" ]; then
         export SCRIMP_PACKAGES=$PWD/build/test-packages
-        packaging/build "${SCRIMPLB%/*}" "$SCRIMP_PACKAGES" >/dev/null
+        # The suites install them many times, and xz would take a second each time.
+        DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 \
+            packaging/build "${SCRIMPLB%/*}" "$SCRIMP_PACKAGES" >/dev/null
     fi
 }
 
