@@ -7,7 +7,7 @@ both, and it is the share of one in the other that counts.
 
 Memory is the kernel's account of every page (/proc/PID/smaps_rollup), processor time the scheduler's of
 every thread, bytes are those of the network's loopback, IP headers included. The smallest and the greatest
-share of a window of some seconds tell how steady a figure is. The text is a table for docs/performance.md. Exits
+share of a window of some seconds tell how steady a figure is. The text is a table for bench/README.md. Exits
 with 1 if a goal is missed. Needs the right to make network namespaces: root has it.
 """
 

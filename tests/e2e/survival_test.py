@@ -1,6 +1,6 @@
 """What is open for long survives reloads: WebSockets, gRPC calls of two streams, and uploads and
 downloads, whose content is compared. SCRIMP_ENGINE names the proxy; what it does not promise is
-counted, and printed in the table of docs/performance.md.
+counted, and printed in a table.
 
     ./dev e2e survival --full      200 MB each through 20 reloads; in ctest 2 MB through 3
 
