@@ -120,7 +120,8 @@ void SiteCaches::restore(CacheRecords records) {
 }
 
 void SiteCaches::seed(std::uint64_t random) {
-    latest_epoch_ = random;
+    // The highest bit gives all epochs the same length, and keeps them from being small numbers.
+    latest_epoch_ = random | (std::uint64_t{1} << 51U);
 }
 
 void SiteCaches::follow_route(Route& route, const RoutingTable& table,

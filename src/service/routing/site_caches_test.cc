@@ -171,11 +171,12 @@ TEST(Purge, succeeds_only_if_no_balancer_can_still_serve_a_copy) {
 TEST_F(CachedBlog, epochs_do_not_continue_from_a_stored_one_after_a_restart) {
     SiteCaches caches;
     caches.seed(10);
-    caches.restore({{blog(1, {}), CacheRecord{.epoch = 100}}});
+    constexpr std::uint64_t least = std::uint64_t{1} << 51U;
+    caches.restore({{blog(1, {}), CacheRecord{.epoch = least + 100}}});
     RoutingTable table;
     table.routes.push_back({.application = blog(), .upstreams = {}});
     caches.update(table, {}, SiteCaches::Present());
-    EXPECT_EQ(table.routes[0].cache.epoch, 11U);
+    EXPECT_EQ(table.routes[0].cache.epoch, least + 11);
 }
 
 TEST(CacheSpace, needs_100_megabytes_and_1000_inodes_if_those_are_counted) {
