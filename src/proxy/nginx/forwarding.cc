@@ -125,7 +125,7 @@ void write_server_defaults(Text& text, const RenderOptions& options) {
     text.line(fmt::format("send_timeout {};", nginx_time(long_pause)));
     if (nginx_version(options) >= nginx_with_early_hints) text.line("early_hints 1;");
     // nginx's own limit of 1,000 costs a busy client handshakes, and ends its HTTP/2 connection.
-    // keepalive_time still closes each connection after an hour.
+    // keepalive_time still limits the age of each connection.
     text.line("keepalive_requests 1000000;");
     text.line("recursive_error_pages on;");  // A request may pass several locations.
     // A forwarded request needs some 10 kB, which nginx would allocate 4 kB at a time.

@@ -142,7 +142,16 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
     return kept;
 }
 
-constexpr std::string_view keep_lately_used = "keepalive_min_timeout 5s;";
+void write_connection_lifetime(Text& text, const RenderOptions& options) {
+    constexpr std::uint32_t limits_lifetime_since = 1'019'010;
+    if (nginx_version(options) >= nginx_keeping_idle) {
+        text.line("keepalive_min_timeout 5s;");
+    } else if (nginx_version(options) >= limits_lifetime_since) {
+        // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
+        // reload. That connection would keep the former guards and backends for an hour.
+        text.line("keepalive_time 1m;");
+    }
+}
 
 /// The value of ssl_session_cache. A shared cache survives reloads, and nginx does not verify the
 /// client certificate of a resumed session again. The name of the cache therefore depends on
@@ -447,7 +456,7 @@ void NginxTls::write(Text& text, Choice certificate) const {
         text.line(fmt::format("ssl_password_file {}/{}\";", encrypted_path_, password_file));
         if (nginx_version(options_) >= caches_certificates_since) text.line(certificate_cache);
     }
-    if (nginx_version(options_) >= nginx_keeping_idle) text.line(keep_lately_used);
+    write_connection_lifetime(text, options_);
     write_tls_profile(text, options_, session_cache_);
 }
 

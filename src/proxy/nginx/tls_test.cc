@@ -371,6 +371,17 @@ TEST(NginxTls, spells_http2_and_the_profile_as_asked) {
     EXPECT_TRUE(check_nginx_rendering(later, options));
 }
 
+TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
+    auto options = options_with({});
+    for (const auto& [version, renews] :
+         {std::pair(1'018'000U, false), std::pair(1'019'010U, true), std::pair(1'026'003U, true),
+          std::pair(1'027'004U, false)}) {
+        options.proxy_version = version;
+        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        EXPECT_EQ(text.find("    keepalive_time 1m;\n") != std::string::npos, renews) << version;
+    }
+}
+
 TEST(NginxTls, agrees_on_keys_by_the_hybrid_where_nginx_knows_it) {
     auto options = options_with({});
     EXPECT_EQ(render_nginx({}, options)->text.find("MLKEM"), std::string::npos);
