@@ -73,10 +73,10 @@ void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
     baseline_.record(now, "leads " + lookup.name, is_own, addresses);
     state.error = lookup.error;
     if (!state.error.empty()) return;
-    const bool has_changed = state.addresses != found_addresses || state.not_own != not_own;
+    const bool has_changed = state.addresses != found_addresses || *state.not_own != not_own;
     state.addresses = found_addresses;
-    state.not_own = std::move(not_own);
-    if (has_changed && !state.stray.empty()) state.failures = 0;
+    state.not_own = FewAddresses(std::move(not_own));
+    if (has_changed && state.stray) state.failures = 0;
     if (has_changed) state.stray = state.unchecked = {};
     state.is_resolved = true;
     state.is_own = is_own;
@@ -108,7 +108,7 @@ void DomainWatch::handle_visit(Instant now, const std::string& domain,
         state.needs_visit = false;
         state.leads_here = leads_here == true;
         judge_addresses(now, state, facts);
-        state.failures = !state.stray.empty() || (leads_here == false && has_moved(name, state))
+        state.failures = state.stray || (leads_here == false && has_moved(name, state))
                              ? std::min(state.failures + 1, reach_failures_min)
                              : 0;
         baseline_.record(now, "leads " + name, state.leads_here, stored_addresses(state.addresses));
@@ -121,7 +121,9 @@ void DomainWatch::judge_addresses(Instant now, State& state, const VisitedAddres
     state.stray = state.unchecked = {};
     if (!state.leads_here) return;
     const auto is_ipv6 = [](const std::string& each) { return each.find(':') != each.npos; };
-    for (const std::string& address : state.not_own) {
+    std::set<std::string> stray;
+    std::set<std::string> unchecked;
+    for (const std::string& address : *state.not_own) {
         const bool is_silent = facts.silent.contains(address);
         const bool is_foreign = facts.foreign.contains(address);
         const std::string key = "serves " + address;
@@ -132,14 +134,16 @@ void DomainWatch::judge_addresses(Instant now, State& state, const VisitedAddres
         });
         // Without a CDN or another balancer, an IPv6 address can only be one of this machine's.
         const bool must_be_own = is_ipv6(address) && !facts.has_other_balancers &&
-                                 state.not_own.size() < state.addresses.size();
+                                 state.not_own->size() < state.addresses.size();
         const bool is_balancer = facts.has_other_balancers && baseline_.find(key) != nullptr;
         if (is_foreign || (is_silent && (has_route || must_be_own) && !is_balancer)) {
-            state.stray.insert(address);
+            stray.insert(address);
         } else if (is_silent) {
-            state.unchecked.insert(address);
+            unchecked.insert(address);
         }
     }
+    state.stray = FewAddresses(std::move(stray));
+    state.unchecked = FewAddresses(std::move(unchecked));
 }
 
 /// With the same addresses, a failed visit may be a router without hairpin NAT. A switch between
@@ -158,8 +162,8 @@ Problem DomainWatch::problem(const std::string& domain) const {
     const State& state = domains_.at(domain);
     const bool is_deleted = state.is_resolved && state.addresses.empty();
     if (!is_deleted && state.failures < reach_failures_min) return {};
-    if (!state.stray.empty()) {
-        const std::string& address = *state.stray.begin();
+    if (state.stray) {
+        const std::string& address = *state.stray->begin();
         const bool is_ipv6 = address.find(':') != std::string::npos;
         return {
             &problems::dns_record_lost, domain,
@@ -196,7 +200,7 @@ CheckResult DomainWatch::result() const {
         if (const Problem found = problem(domain)) return {"dns", Verdict::Problem, found.cause};
         if (error.empty()) error = state.error;
         if (!state.leads_here) unchecked.push_back(typed_domain(domain));
-        for (const std::string& each : state.unchecked)
+        for (const std::string& each : *state.unchecked)
             unchecked.push_back(fmt::format("{} at {}", typed_domain(domain), each));
     }
     if (!error.empty()) return {"dns", Verdict::Unknown, "not checked: " + error};

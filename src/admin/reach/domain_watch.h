@@ -13,6 +13,7 @@
 #include "admin/reach/baseline.h"
 #include "admin/reach/findings.h"
 #include "service/acme/steps.h"
+#include "service/application/options.h"
 #include "service/health/lookups.h"
 
 namespace scrimp::admin {
@@ -31,6 +32,8 @@ struct VisitedAddresses {
 
 class DomainWatch {
   public:
+    /// A set that is empty for most domains.
+    using FewAddresses = service::Shared<std::set<std::string>>;
     struct State {
         std::set<std::string> addresses{};
         Instant asked_at = Instant::min();
@@ -40,10 +43,9 @@ class DomainWatch {
         bool needs_visit = false;
         int failures = 0;
         std::string error{};  ///< Why the latest lookup has failed.
-        std::set<std::string> not_own{};
-        /// The domain leads here, but these of its addresses do not.
-        std::set<std::string> stray{};
-        std::set<std::string> unchecked{};  ///< This machine may be unable to reach them.
+        FewAddresses not_own{};
+        FewAddresses stray{};      ///< The domain leads here, but these of its addresses do not.
+        FewAddresses unchecked{};  ///< This machine may be unable to reach them.
     };
 
     /// `baseline` must outlive this object.

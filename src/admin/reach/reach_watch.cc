@@ -29,7 +29,7 @@ ReachWatch::ReachWatch(std::string self, const proxy::RenderOptions& web, Baseli
       domains_(baseline) {}
 
 bool ReachWatch::set_table(const service::RoutingTable& table) {
-    hosts_.clear();
+    std::map<std::pair<std::string, Port>, std::pair<std::set<std::string>, bool>> hosts;
     std::set<std::string> names;
     std::set<Port> ports{{http_port_, false}, {https_port_, false}};
     for (const service::Route& route : table.routes) {
@@ -38,16 +38,20 @@ bool ReachWatch::set_table(const service::RoutingTable& table) {
         ports.insert(port);
         for (const service::Domain& domain : application.domains) {
             names.insert(service::sample_host_of(domain.text()));
-            Host& host = hosts_[{domain.text(), port}];
+            auto& [backends, is_probed] = hosts[{domain.text(), port}];
             // A connection to a TCP site would reach its application, and a firewall may repeat an
             // allow list.
-            host.is_probed |=
-                !is_stream(application.protocol) && application.options->allow.empty();
+            is_probed |= !is_stream(application.protocol) && application.options->allow.empty();
             for (const service::Upstream& each : route.upstreams) {
-                if (each.member_name != self_) host.backends.insert(each.member_name);
+                if (each.member_name != self_) backends.insert(each.member_name);
             }
         }
     }
+    hosts_.clear();
+    hosts_.reserve(hosts.size());
+    std::set<service::Shared<std::set<std::string>>> groups;
+    for (auto& [key, host] : hosts)
+        hosts_.emplace_back(key, Host{*groups.emplace(std::move(host.first)).first, host.second});
     ports.erase({0, false});
     std::erase_if(rules_, [&ports](const auto& each) { return !ports.contains(each.first); });
     for (const Port& port : ports)
@@ -87,7 +91,7 @@ std::map<std::string, ReachCall> ReachWatch::probe_calls(const std::set<std::str
         for (const std::string& address :
              domains_.state(service::sample_host_of(key.first)).addresses) {
             std::set<std::string>& backends = probers[{address, public_port(key.second)}];
-            for (const std::string& each : host.backends) {
+            for (const std::string& each : *host.backends) {
                 if (backends.size() < probing_backends_max) backends.insert(each);
             }
         }
@@ -179,7 +183,7 @@ std::vector<Barrier> ReachWatch::barriers(const std::set<std::string>& own,
     for (const auto& [key, host] : hosts_) {
         Barrier barrier = barrier_of(key.first, key.second, host, own);
         if (!barrier.problem) continue;
-        for (const std::string& each : host.backends) calls[each].barriers.push_back(barrier);
+        for (const std::string& each : *host.backends) calls[each].barriers.push_back(barrier);
         all.push_back(std::move(barrier));
     }
     return all;

@@ -46,7 +46,7 @@ class ReachWatch {
     using Port = std::pair<std::uint16_t, bool>;  ///< The number, and whether it is UDP.
     using Target = std::pair<std::string, std::uint16_t>;
     struct Host {
-        std::set<std::string> backends{};
+        service::Shared<std::set<std::string>> backends{};  ///< Many hosts have the same.
         bool is_probed = false;
     };
     struct Outcome {
@@ -70,7 +70,7 @@ class ReachWatch {
     std::uint16_t public_https_port_;
     Baseline& baseline_;
     DomainWatch domains_;
-    std::map<std::pair<std::string, Port>, Host> hosts_;
+    std::vector<std::pair<std::pair<std::string, Port>, Host>> hosts_;  ///< Sorted.
     std::map<Port, PortRules> rules_;
     bool has_new_port_ = false;
     std::string firewall_error_ = "the rules have not been read yet";

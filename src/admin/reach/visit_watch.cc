@@ -213,8 +213,8 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
         if (subject.failures == 0) subject.pages_since_failure = 0;
         subject.failures = problem ? std::min(subject.failures + 1, visit_failures_min) : 0;
         if (subject.failures < visit_failures_min) problem = {};
-        if (problem != subject.problem) change_at_ = now;
-        subject.problem = std::move(problem);
+        if (problem != *subject.problem) change_at_ = now;
+        subject.problem = service::Shared(std::move(problem));
     }
     subject.visit_page_at = result.status / 100 == 2 ? now : Instant::min();
     watch_evidence(now, subject);
@@ -257,7 +257,7 @@ VisitorEvidence VisitWatch::evidence(Instant now, const service::UpstreamStatus&
                                   now < subject.visitor_page_at + urgent_visit_interval &&
                                   subject.page_share >= 0.5,
             .visit_gets_page = is_current && now < subject.visit_page_at + visit_page_lifetime,
-            .visit_problem = subject.problem};
+            .visit_problem = *subject.problem};
 }
 
 }  // namespace scrimp::admin

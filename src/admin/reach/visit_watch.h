@@ -69,7 +69,7 @@ class VisitWatch {
         std::uint64_t pages_since_failure = 0;
         int failures = 0;
         int misses = 0;  ///< Visits in a row that could not be made.
-        Problem problem{};
+        service::Shared<Problem> problem{};
     };
     /// The visits that wait, and the earliest time for the next one.
     struct Queue {

@@ -102,7 +102,7 @@ void ProxyDriver::roll_out() {
     container_endpoints_ = proxy::container_endpoints(
         registry_.table(), own_name_, container_applications_, container_endpoints_);
     rollout_.set_container_endpoints(container_endpoints_);
-    driver_.handle_table(registry_.table());
+    driver_.handle_shared_table(registry_.shared_table());
     cache_space_.handle_table(registry_.table());
     const std::string cache_proxies = proxy::generator_names(
         [](const proxy::Generator& each) { return each.cache_files != nullptr; });

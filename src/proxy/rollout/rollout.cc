@@ -328,7 +328,11 @@ Rollout::Rollout(const Generator& generator, RolloutConfig config,
 Rollout::~Rollout() = default;
 
 void Rollout::handle_table(Instant now, const service::RoutingTable& table) {
-    state_->table = std::make_shared<const service::RoutingTable>(table);
+    handle_shared_table(now, std::make_shared<const service::RoutingTable>(table));
+}
+
+void Rollout::handle_shared_table(Instant now, std::shared_ptr<const service::RoutingTable> table) {
+    state_->table = std::move(table);
     state_->handle_change(now);
 }
 

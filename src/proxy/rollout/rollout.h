@@ -142,6 +142,8 @@ class Rollout {
     ~Rollout();
 
     void handle_table(Instant now, const service::RoutingTable& table);
+    /// The same without a copy. The table must not change.
+    void handle_shared_table(Instant now, std::shared_ptr<const service::RoutingTable> table);
     /// Sets RenderOptions::foreign for the next rollout.
     void set_foreign(std::vector<service::Domain> domains);
     /// Sets RenderOptions::request_capacity for the next rollout.

@@ -91,7 +91,11 @@ RolloutDriver::RolloutDriver(boost::asio::io_context& loop, proxy::Rollout& roll
       }) {}
 
 void RolloutDriver::handle_table(const service::RoutingTable& table) {
-    rollout_.handle_table(now(), table);
+    handle_shared_table(std::make_shared<const service::RoutingTable>(table));
+}
+
+void RolloutDriver::handle_shared_table(std::shared_ptr<const service::RoutingTable> table) {
+    rollout_.handle_shared_table(now(), std::move(table));
     run_actions();
 }
 

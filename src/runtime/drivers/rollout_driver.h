@@ -83,6 +83,7 @@ class RolloutDriver {
                   RolloutCallbacks callbacks);
 
     void handle_table(const service::RoutingTable& table);
+    void handle_shared_table(std::shared_ptr<const service::RoutingTable> table);
     void handle_certificates(std::shared_ptr<const proxy::Certificates> certificates);
     void handle_pin(std::string generation, std::string text);
     void handle_unpin();

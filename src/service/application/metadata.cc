@@ -374,6 +374,9 @@ void tidy(Announcement& announcement) {
     drop_needless_ports(announcement);
     announcement.misread = sorted_unique(std::move(announcement.misread));
     announcement.conditions = sorted_conditions(std::move(announcement.conditions));
+    // A balancer keeps the announcements of all members.
+    announcement.applications.shrink_to_fit();
+    announcement.conditions.shrink_to_fit();
     sort_and_deduplicate(announcement.rejections);
     shorten(announcement.rejections);
 }

@@ -196,7 +196,7 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     advance(state.latest, now);
     state.remembered_at = known_at;
     state.is_restored = true;
-    state.table.closed = sorted_unique(routing.closed);
+    state.own_table().closed = sorted_unique(routing.closed);
     state.sites.merge(routing.records, [](const std::string&) { return false; });
     state.failovers.restore(now, routing.failovers);
     state.caches.restore(routing.caches);
@@ -514,12 +514,16 @@ const RoutingPolicy& Registry::policy() const {
 }
 
 const RoutingTable& Registry::table() const {
+    return *state_->table;
+}
+
+std::shared_ptr<const RoutingTable> Registry::shared_table() const {
     return state_->table;
 }
 
 std::optional<std::uint64_t> Registry::settled_revision() const {
     if (state_->rebuild_at != never) return std::nullopt;
-    return state_->table.revision;
+    return state_->table->revision;
 }
 
 const std::vector<Refusal>& Registry::refusals() const {
@@ -541,7 +545,7 @@ std::vector<BackendView> Registry::backends() const {
 
 std::vector<UpstreamStatus> Registry::statuses() const {
     std::vector<UpstreamStatus> statuses =
-        upstream_statuses(state_->latest, state_->backends, state_->history, state_->table);
+        upstream_statuses(state_->latest, state_->backends, state_->history, *state_->table);
     for (UpstreamStatus& each : statuses) {
         if (each.in_rotation && has_timed_out(each.condition) &&
             state_->slow.keeps({each.application->name.folded(), each.endpoint})) {

@@ -178,6 +178,9 @@ class Registry {
     [[nodiscard]] Instant next_deadline() const;
 
     [[nodiscard]] const RoutingTable& table() const;
+    /// Returns table() without a copy. While the result is kept, a change of the table invalidates
+    /// the references that table() has returned.
+    [[nodiscard]] std::shared_ptr<const RoutingTable> shared_table() const;
     [[nodiscard]] RoutingMemory memory() const;
     [[nodiscard]] const OptionChanges& changes() const;
     [[nodiscard]] const std::optional<LostGuards>& lost_guards() const;

@@ -42,7 +42,7 @@ void Registry::State::await_changes(const std::string& name) {
     schedule_rebuild(latest);
     if (changes_awaited_until != Instant::min()) return;
     changes_awaited_until =
-        latest + (table.routes.empty() ? first_changes_timeout : changes_timeout);
+        latest + (table->routes.empty() ? first_changes_timeout : changes_timeout);
 }
 
 bool Registry::State::is_trusted_relay(const std::string& balancer, const Application& site) {
@@ -65,7 +65,7 @@ bool Registry::State::accept_changes() {
     std::vector<OptionChange> accepted;
     for (auto& [name, member] : member_changes) {
         if (member.unaccepted.empty() || addresses.refusal(name)) continue;
-        const RouteIndex& routes = index ? *index : index.emplace(table);
+        const RouteIndex& routes = index ? *index : index.emplace(*table);
         const Announcement& announcement = backends.at(name).in_force();
         const bool is_balancer = backends.at(name).told.role == Role::LoadBalancer;
         std::erase_if(member.unaccepted, [&, &sender = name](const OptionChange& change) {
@@ -108,7 +108,7 @@ void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
         const Name& name = each.application->name;
         const auto known = member_changes.find(*each.member);
         const bool is_routed = std::ranges::binary_search(
-            table.routes, name, {}, [](const Route& route) { return route.application.name; });
+            table->routes, name, {}, [](const Route& route) { return route.application.name; });
         if (is_routed || (known != member_changes.end() && known->second.fetched_digest)) continue;
         const Instant overdue_at = backends.at(*each.member).since + changes_overdue_after;
         if (!is_simulated) waiting.insert(name);

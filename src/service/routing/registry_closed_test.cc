@@ -109,6 +109,20 @@ TEST_F(ClosedPlaces, an_authentication_service_may_guard_its_own_site) {
     EXPECT_EQ(who("/"), "");
 }
 
+TEST_F(ClosedPlaces, a_shared_table_never_changes) {
+    const RoutingTable* const unshared = &registry->table();
+    hear(Change::Joined, "b1", {shop});
+    const auto served = registry->shared_table();
+    EXPECT_EQ(served.get(), unshared);
+    hear(Change::Failed, "b1", {shop});
+    const auto closed = registry->shared_table();
+    EXPECT_TRUE(registry->release(now, "shop"));
+    EXPECT_EQ(served->routes.size(), 1U);
+    EXPECT_EQ(closed->closed.size(), 1U);
+    EXPECT_TRUE(registry->table().closed.empty());
+    EXPECT_GT(registry->table().revision, closed->revision);
+}
+
 TEST_F(ClosedPlaces, a_port_keeps_tls_or_plain_http_while_a_site_has_it) {
     const Spec plain{.name = "office", .domain = "office.example", .is_plain = true};
     hear(Change::Joined, "b1", {plain});

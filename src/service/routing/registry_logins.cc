@@ -127,7 +127,7 @@ std::optional<Route> Registry::login_of(const std::string& member_name,
     const std::vector<Application> ruled = state.with_rules(member_name, site);
     const Application& served = ruled.empty() ? site : ruled.front();
     if (!served.options->forward_auth) return std::nullopt;
-    auto login = state.login_backends(state.table, served);
+    auto login = state.login_backends(*state.table, served);
     if (!login) return std::nullopt;
     return Route{.application = served,
                  .upstreams = std::move(login->upstreams),

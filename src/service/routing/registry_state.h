@@ -85,7 +85,8 @@ struct Registry::State {
     std::vector<std::string> weakened_sites;
     std::vector<std::string> unused_rules;
     std::map<std::string, SiteKey> missing_logins;
-    RoutingTable table;
+    /// Shared with the rollout and with simulations. Change it only through own_table().
+    std::shared_ptr<RoutingTable> table = std::make_shared<RoutingTable>();
     std::vector<Refusal> refusals;  ///< Sorted.
     std::deque<Refusal> unreported;
     std::deque<MissingBackend> unheard;
@@ -178,6 +179,7 @@ struct Registry::State {
     /// All backends are only remembered from now on.
     void await_cluster(Instant now);
     void rebuild();
+    [[nodiscard]] RoutingTable& own_table();
     /// Puts the applications that had routes in the previous run into the first table, so that they
     /// keep their claims.
     void seat_holders(const std::vector<SnapshotMember>& remembered);

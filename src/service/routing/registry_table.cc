@@ -126,7 +126,7 @@ void Registry::State::rebuild() {
     settle_failovers(build);
     for (const SiteHolder& winner : ties.winners()) build.builder.prefer(winner.place);
     RoutingTable next =
-        build.builder.build(table, history.config().on_all_unhealthy, build.refusals);
+        build.builder.build(*table, history.config().on_all_unhealthy, build.refusals);
     close_conflicts(next, sites.changes());
     if (lost_guards) {
         weakened_sites =
@@ -146,19 +146,23 @@ void Registry::State::rebuild() {
     settle_caches(next, build);
     find_unused_rules(build.used_rules);
     report(build.refusals.take());
-    const bool has_closed_guards = std::ranges::any_of(next.closed, [this](const auto& place) {
+    next.has_closed_guards = std::ranges::any_of(next.closed, [this](const auto& place) {
         return std::ranges::any_of(SiteKey::all_of(place),
                                    [this](const SiteKey& site) { return sites.has_rule(site); });
     });
-    if (std::exchange(table.has_closed_guards, has_closed_guards) == has_closed_guards &&
-        next.routes == table.routes && next.closed == table.closed && next.offline == table.offline)
+    if (next.has_closed_guards == table->has_closed_guards && next.routes == table->routes &&
+        next.closed == table->closed && next.offline == table->offline)
         return;
-    table.routes = std::move(next.routes);
-    table.closed = std::move(next.closed);
-    table.offline = std::move(next.offline);
-    ++table.revision;
+    next.revision = table->revision + 1;
+    if (table.use_count() > 1) table = std::make_shared<RoutingTable>();
+    *table = std::move(next);
     table_changed = true;
     if (accept_changes()) schedule_rebuild(latest);  // A rival may have taken over its site.
+}
+
+RoutingTable& Registry::State::own_table() {
+    if (table.use_count() > 1) table = std::make_shared<RoutingTable>(*table);
+    return *table;
 }
 
 void Registry::State::seat_holders(const std::vector<SnapshotMember>& remembered) {
@@ -178,10 +182,11 @@ void Registry::State::seat_holders(const std::vector<SnapshotMember>& remembered
             held.insert(&application);
         }
     }
+    std::vector<Route>& routes = own_table().routes;
     for (const Application* const application : held) {
-        table.routes.push_back({.application = *application, .upstreams = {}});
+        routes.push_back({.application = *application, .upstreams = {}});
     }
-    std::ranges::sort(table.routes, {}, &Route::application);
+    std::ranges::sort(routes, {}, &Route::application);
 }
 
 void Registry::State::report(std::vector<Refusal> now_refused) {
@@ -255,7 +260,7 @@ void Registry::State::remember_sites(const std::string& name, const AnnouncedBac
             const std::vector<Application> parts = with_rules(name, application);
             SiteRecord record{place_of(application), known_at * versions_per_second, unix_now()};
             std::erase_if(record.application.domains, [&](const Domain& domain) {
-                return !has_place(table, parts.empty() ? application : parts.front(), domain);
+                return !has_place(*table, parts.empty() ? application : parts.front(), domain);
             });
             const Options& options = *application.options;
             record.application.options =
@@ -485,16 +490,16 @@ bool Registry::release(Instant now, std::string_view subject) {
     const bool any_change = state.release_changes(subject);
     const bool any_remembered =
         state.sites.release(state.unix_now(), subject) || any_failover || any_change;
-    const std::vector<Application> before = state.table.closed;
+    const std::vector<Application> before = state.table->closed;
     // Else the rebuild would keep the places closed.
-    const auto any_closed = std::erase_if(state.table.closed, [subject](const Application& each) {
-        return is_called(each, subject);
-    });
+    const auto any_closed =
+        std::erase_if(state.own_table().closed,
+                      [subject](const Application& each) { return is_called(each, subject); });
     if (!any_remembered && any_closed == 0) return false;
-    const std::uint64_t revision = state.table.revision;
+    const std::uint64_t revision = state.table->revision;
     state.rebuild();
-    if (state.table.closed == before) return any_remembered;
-    if (state.table.revision == revision) ++state.table.revision;
+    if (state.table->closed == before) return any_remembered;
+    if (state.table->revision == revision) ++state.own_table().revision;
     state.table_changed = true;
     return true;
 }
@@ -572,7 +577,7 @@ bool Registry::may_take_out(const std::string& balancer, const MaintenanceTarget
 }
 
 RoutingMemory Registry::memory() const {
-    return {.closed = state_->table.closed,
+    return {.closed = state_->table->closed,
             .records = state_->sites.records(),
             .failovers = state_->failovers.records(),
             .lost_guards = state_->lost_guards,
@@ -628,7 +633,7 @@ std::vector<Application> Registry::guarded_closed() const {
     const State& state = *state_;
     std::vector<Application> sites;
     std::set<std::string> names;
-    for (const Application& each : state.table.closed) {
+    for (const Application& each : state.table->closed) {
         std::ranges::move(split_by_site(each), std::back_inserter(sites));
         names.insert(each.name.folded());
     }

@@ -806,6 +806,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
         add_loser(pool);
     }
     const StandingGuards standing = standing_guards(held);
+    routes.reserve(pools.size());
     const auto add_route = [&](Share& share) {
         SharedOptions options = options_of(share);
         const std::uint16_t port = port_of(share);
