@@ -257,9 +257,12 @@ class Installed(PackageCase):
 
     @slow
     def test_the_same_commit_makes_the_same_packages(self):
-        again = self.folder / "again"
-        run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), again)
-        for deb in self.built.glob("*.deb"):
+        # The packages that the suites share have a faster compression than those of a release.
+        first, again = self.folder / "first", self.folder / "again"
+        for folder in (first, again):
+            run(f"{ROOT}/packaging/build", os.path.dirname(SCRIMPLB), folder)
+        self.assertEqual(len(list(first.glob("*.deb"))), len(list(self.built.glob("*.deb"))))
+        for deb in first.glob("*.deb"):
             self.assertEqual(deb.read_bytes(), (again / deb.name).read_bytes(), deb.name)
 
 
