@@ -13,6 +13,8 @@ COMMON_OPTIONS = {"--help", "--socket", "--config-file", "--format", "--watch"}
 """The page describes these options once, above the list."""
 WRITING_OPTIONS = {"--dry-run", "--print", "--timeout"}
 """The page also describes these once, but only for commands that have all of them."""
+INTERNAL_COMMANDS = {"wire", "check-nginx", "check-haproxy", "check-caddy", "activation"}
+"""The page only names these commands. The man page describes them."""
 
 
 def option_line(option: Entry) -> str:
@@ -76,7 +78,8 @@ def page_for(program: str, page: str) -> str:
     if not marker:
         sys.exit(f"{PAGE} has no list of commands")
     root = read_commands(program, whole_help="--help-all")
-    sections = "\n\n".join(section_of(command) for command in root.commands)
+    sections = "\n\n".join(section_of(command) for command in root.commands
+                           if command.path[0] not in INTERNAL_COMMANDS)
     following = rest[rest.index("\n## "):]
     return f"{before}{marker}\n{sections}\n{following}"
 

@@ -111,8 +111,9 @@ class Pages(unittest.TestCase):
                         SCRIMPLB, "--check"], check=True)
         page = pathlib.Path(ROOT, "docs", "commands.md").read_text(encoding="utf-8")
         self.assertNotRegex(page, r"(?m)^ *- `[^`]*`: *$", "an option has no description")
+        internal = re.search(r"internal commands (.*)", page)[1]
         for path, _, _ in self.commands:
-            if len(path) == 1:
+            if len(path) == 1 and f"`{path[0]}`" not in internal:
                 section = page.partition(f"\n### {path[0]}\n")[2].partition("\n#")[0]
                 self.assertRegex(section, rf"(?m)^(sudo )?scrimplb {path[0]}\b")
 
