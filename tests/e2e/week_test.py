@@ -10,7 +10,7 @@ import unittest
 
 from harness.node import SCRIMPLB
 from harness.packages import build_packages
-from harness.process import ROOT
+from harness.process import ROOT, run
 from harness.released import PROGRAMS, released_program
 
 
@@ -19,7 +19,9 @@ class Week(unittest.TestCase):
     def test_the_owners_blog_answers_throughout(self) -> None:
         packages = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         old = pathlib.Path(released_program("e4facd10", (*PROGRAMS, "scrimplb-containers"))).parent
-        build_packages(old.parents[1], old, packages / "old")
+        # The script takes its version from git, and the release's tree may be outside the clone.
+        git = {"GIT_DIR": f"{ROOT}/.git", "GIT_INDEX_FILE": str(packages / "empty-index")}
+        run(old.parents[1] / "packaging/build", old, packages / "old", env={**os.environ, **git})
         build_packages(ROOT, os.path.dirname(SCRIMPLB), packages / "new")
         release = platform.freedesktop_os_release()["VERSION_ID"]
         week = subprocess.run([f"{ROOT}/scripts/fresh.sh", release, "--week", str(packages)],
