@@ -7,7 +7,9 @@ foreach(folder IN ITEMS ${MUSTACHE_INCLUDE_DIR} ${TOML_INCLUDE_DIR})
         target_include_directories(scrimp_options SYSTEM INTERFACE ${folder})
     endif()
 endforeach()
-set(warnings -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
+# Plain -Wshadow makes g++ compare local names with the private names of all other files in a batch.
+set(shadow $<IF:$<CXX_COMPILER_ID:GNU>,-Wshadow=local,-Wshadow>)
+set(warnings -Wall -Wextra -Wpedantic ${shadow} -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Woverloaded-virtual -Wimplicit-fallthrough -Werror)
 if(SCRIMP_WARNINGS)
     target_compile_options(scrimp_options INTERFACE ${warnings})
