@@ -37,8 +37,8 @@ class RecordedOption : public testing::Test {
     void write(ChangeSource source, const std::string& value, bool drops_guards = false) {
         const std::array files{site_with(value)};
         OptionCommand command{.drops_guards = drops_guards};
-        (source == Set ? command.set
-                       : command.served) = {file_value(files[0], {{{443, domain}, key}})};
+        std::vector<FileValue>& values = source == Set ? command.set : command.served;
+        values.push_back(file_value(files[0], {{{443, domain}, key}}));
         if (source != File) recorder.begin_command(command);
         Json stored;
         write_changes(stored, recorder.record(++now, files, changes));
