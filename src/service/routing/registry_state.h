@@ -85,7 +85,7 @@ struct Registry::State {
     std::vector<std::string> weakened_sites;
     std::vector<std::string> unused_rules;
     std::map<std::string, SiteKey> missing_logins;
-    /// Shared with the rollout and with simulations. Change it only through own_table().
+    /// Shared with the rollout and with simulations. Call own_table() to edit it in place.
     std::shared_ptr<RoutingTable> table = std::make_shared<RoutingTable>();
     std::vector<Refusal> refusals;  ///< Sorted.
     std::deque<Refusal> unreported;
