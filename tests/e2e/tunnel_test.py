@@ -17,7 +17,7 @@ from harness.process import ROOT
 class Tunnel(unittest.TestCase):
     def test_homes_are_served_and_show_no_other_port(self) -> None:
         packages = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), packages)
+        build_packages(os.path.dirname(SCRIMPLB), packages)
         release = platform.freedesktop_os_release()["VERSION_ID"]
         story = subprocess.run([f"{ROOT}/scripts/fresh.sh", release, "--tunnel", str(packages)],
                                check=False)

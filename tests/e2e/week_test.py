@@ -22,7 +22,7 @@ class Week(unittest.TestCase):
         # The script takes its version from git, and the release's tree may be outside the clone.
         git = {"GIT_DIR": f"{ROOT}/.git", "GIT_INDEX_FILE": str(packages / "empty-index")}
         run(old.parents[1] / "packaging/build", old, packages / "old", env={**os.environ, **git})
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), packages / "new")
+        build_packages(os.path.dirname(SCRIMPLB), packages / "new")
         release = platform.freedesktop_os_release()["VERSION_ID"]
         week = subprocess.run([f"{ROOT}/scripts/fresh.sh", release, "--week", str(packages)],
                               check=False)

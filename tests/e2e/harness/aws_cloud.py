@@ -69,7 +69,7 @@ class CloudCase(AccountCase):
         self.assertEqual(self.scaling.expired_hooks, [])
 
     def publish_release(self) -> None:
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), self.folder / "packages")
+        build_packages(os.path.dirname(SCRIMPLB), self.folder / "packages")
         run(f"{ROOT}/packaging/release", self.folder / "release", RELEASE, self.folder / "packages",
             "/dev/null", env={"PATH": os.environ["PATH"], "HOME": str(self.folder)})
 

@@ -240,7 +240,7 @@ class BootedCase(unittest.TestCase):
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-booted-"))
         enter_namespace(cls.folder)
         cls.packages = cls.folder / "packages"
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.packages)
+        build_packages(os.path.dirname(SCRIMPLB), cls.packages)
 
     def setUp(self) -> None:
         self.enterContext(in_network())

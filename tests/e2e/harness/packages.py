@@ -11,12 +11,12 @@ from .process import ROOT
 from .root import Root, base, enter_namespace, run
 
 
-def build_packages(source, programs, folder):
+def build_packages(programs, folder):
     """This tree's packages are copied from SCRIMP_PACKAGES, where ./dev has built them once."""
-    if source == ROOT and (built := os.environ.get("SCRIMP_PACKAGES")):
+    if built := os.environ.get("SCRIMP_PACKAGES"):
         shutil.copytree(built, folder, ignore=shutil.ignore_patterns("tree"), dirs_exist_ok=True)
         return
-    run(f"{source}/packaging/build", programs, folder)
+    run(f"{ROOT}/packaging/build", programs, folder)
 
 
 class PackageCase(unittest.TestCase):
@@ -31,7 +31,7 @@ class PackageCase(unittest.TestCase):
         PackageCase.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-package-"))
         enter_namespace(cls.folder)
         PackageCase.built = cls.folder / "built"
-        build_packages(ROOT, os.path.dirname(SCRIMPLB), cls.built)
+        build_packages(os.path.dirname(SCRIMPLB), cls.built)
         PackageCase.debs = cls.debs_for("nginx")
         PackageCase.lower = base(cls.folder)
 
