@@ -13,6 +13,7 @@ constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
 constexpr std::string_view variables_size = " variables_hash_max_size";
 constexpr std::string_view connection_limit = " limit_conn";
+constexpr std::string_view short_lifetime = " keepalive_time (short)";
 constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
 constexpr std::string_view log_off = " access_log (off)";
@@ -36,7 +37,8 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                          .limits_connections = has(connection_limit),
                          .needs_stream_block = has(stream_block),
                          .limits_streams = has(stream_limit),
-                         .sizes_variables = has(variables_size)};
+                         .sizes_variables = has(variables_size),
+                         .renews_connections = has(short_lifetime)};
     }
     return std::nullopt;
 }
@@ -58,6 +60,7 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.needs_stream_block) sentence += stream_block;
     if (http.limits_streams) sentence += stream_limit;
     if (http.sizes_variables) sentence += variables_size;
+    if (http.renews_connections) sentence += short_lifetime;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

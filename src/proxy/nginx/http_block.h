@@ -5,6 +5,7 @@
 // again. The text has the same sentence as a comment.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -12,6 +13,9 @@
 #include "proxy/generator/generator.h"
 
 namespace scrimp::proxy {
+
+/// The lifetime of TLS connections where they could otherwise outlive a reload.
+inline constexpr std::chrono::minutes nginx_connection_lifetime{1};
 
 /// The block's access_log.
 enum class NginxLog : std::uint8_t { Named, Off, Missing };
@@ -26,6 +30,8 @@ struct NginxHttp {
     bool needs_stream_block = false;
     bool limits_streams = false;   ///< The operator's stream block has a limit_conn.
     bool sizes_variables = false;  ///< variables_hash_max_size.
+    /// keepalive_time is at most nginx_connection_lifetime.
+    bool renews_connections = false;
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

@@ -15,6 +15,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/shared_certificates.h"
 #include "proxy/nginx/comments.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 
@@ -146,10 +147,11 @@ void write_connection_lifetime(Text& text, const RenderOptions& options) {
     constexpr std::uint32_t limits_lifetime_since = 1'019'010;
     if (nginx_version(options) >= nginx_keeping_idle) {
         text.line("keepalive_min_timeout 5s;");
-    } else if (nginx_version(options) >= limits_lifetime_since) {
+    } else if (nginx_version(options) >= limits_lifetime_since &&
+               !nginx_http(options).renews_connections) {
         // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
         // reload. That connection would keep the former guards and backends for an hour.
-        text.line("keepalive_time 1m;");
+        text.line(fmt::format("keepalive_time {}m;", nginx_connection_lifetime.count()));
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/replace.h"
 #include "proxy/generator/shared_certificates.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/verify.h"
 
@@ -380,6 +381,15 @@ TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
         const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
         EXPECT_EQ(text.find("    keepalive_time 1m;\n") != std::string::npos, renews) << version;
     }
+}
+
+TEST(NginxTls, keeps_a_shorter_connection_lifetime_of_the_operator) {
+    auto options = options_with({});
+    options.proxy_version = 1'022'001;
+    options.learned = nginx_http_sentence({.renews_connections = true});
+    const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+    EXPECT_EQ(text.find("    keepalive_time "), std::string::npos);
+    EXPECT_TRUE(check_nginx_rendering(text, options_with({})));
 }
 
 TEST(NginxTls, agrees_on_keys_by_the_hybrid_where_nginx_knows_it) {

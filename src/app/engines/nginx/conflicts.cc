@@ -12,6 +12,7 @@
 #include "base/endpoint.h"
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/stream.h"
+#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {
@@ -198,8 +199,19 @@ constexpr std::string_view header_size = "large_client_header_buffers";
 constexpr std::string_view variables_size = "variables_hash_max_size";
 constexpr std::string_view access_log = "access_log";
 constexpr std::string_view connection_limit = "limit_conn";
-constexpr std::array read_directives = {body_size,      bucket_size, header_size,
-                                        variables_size, access_log,  connection_limit};
+constexpr std::string_view connection_lifetime = "keepalive_time";
+constexpr std::array read_directives = {body_size,          bucket_size, header_size,
+                                        variables_size,     access_log,  connection_limit,
+                                        connection_lifetime};
+
+bool is_short_lifetime(const NginxDirective& directive) {
+    if (directive.parameters.empty()) return false;
+    const std::string text(directive.parameters.front());
+    // A number without a unit means seconds.
+    const auto time =
+        parse_duration(text.ends_with('s') || text.ends_with('m') ? text : text + "s");
+    return time && *time <= proxy::nginx_connection_lifetime;
+}
 
 /// Takes one more access_log of the block: `off` holds despite others.
 void read_log(const NginxDirective& directive, proxy::NginxLog& log) {
@@ -223,6 +235,8 @@ proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& tar
         if (name == header_size) http.sizes_headers = true;
         if (name == variables_size) http.sizes_variables = true;
         if (name == connection_limit) http.limits_connections = true;
+        if (name == connection_lifetime)
+            http.renews_connections = is_short_lifetime(setting.directive);
     });
     return http;
 }
