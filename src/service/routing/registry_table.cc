@@ -491,11 +491,15 @@ bool Registry::release(Instant now, std::string_view subject) {
     const bool any_remembered =
         state.sites.release(state.unix_now(), subject) || any_failover || any_change;
     const std::vector<Application> before = state.table->closed;
-    // Else the rebuild would keep the places closed.
-    const auto any_closed =
-        std::erase_if(state.own_table().closed,
-                      [subject](const Application& each) { return is_called(each, subject); });
-    if (!any_remembered && any_closed == 0) return false;
+    const auto is_released = [subject](const Application& each) {
+        return is_called(each, subject);
+    };
+    if (std::ranges::any_of(before, is_released)) {
+        // Otherwise the rebuild would keep the places closed.
+        std::erase_if(state.own_table().closed, is_released);
+    } else if (!any_remembered) {
+        return false;
+    }
     const std::uint64_t revision = state.table->revision;
     state.rebuild();
     if (state.table->closed == before) return any_remembered;
