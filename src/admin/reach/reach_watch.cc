@@ -50,8 +50,12 @@ bool ReachWatch::set_table(const service::RoutingTable& table) {
     hosts_.clear();
     hosts_.reserve(hosts.size());
     std::set<service::Shared<std::set<std::string>>> groups;
-    for (auto& [key, host] : hosts)
-        hosts_.emplace_back(key, Host{*groups.emplace(std::move(host.first)).first, host.second});
+    for (auto& [key, host] : hosts) {
+        hosts_.push_back({.domain = key.first,
+                          .port = key.second,
+                          .backends = *groups.emplace(std::move(host.first)).first,
+                          .is_probed = host.second});
+    }
     ports.erase({0, false});
     std::erase_if(rules_, [&ports](const auto& each) { return !ports.contains(each.first); });
     for (const Port& port : ports)
@@ -86,11 +90,11 @@ std::uint16_t ReachWatch::public_port(const Port& port) const {
 
 std::map<std::string, ReachCall> ReachWatch::probe_calls(const std::set<std::string>& own) const {
     std::map<Target, std::set<std::string>> probers;
-    for (const auto& [key, host] : hosts_) {
+    for (const Host& host : hosts_) {
         if (!host.is_probed) continue;
         for (const std::string& address :
-             domains_.state(service::sample_host_of(key.first)).addresses) {
-            std::set<std::string>& backends = probers[{address, public_port(key.second)}];
+             domains_.state(service::sample_host_of(host.domain)).addresses) {
+            std::set<std::string>& backends = probers[{address, public_port(host.port)}];
             for (const std::string& each : *host.backends) {
                 if (backends.size() < probing_backends_max) backends.insert(each);
             }
@@ -155,8 +159,9 @@ Problem ReachWatch::probe_problem(const Target& target, const Outcome& outcome) 
                         target.second, self_)};
 }
 
-Barrier ReachWatch::barrier_of(const std::string& domain, const Port& port, const Host& host,
-                               const std::set<std::string>& own) const {
+Barrier ReachWatch::barrier_of(const Host& host, const std::set<std::string>& own) const {
+    const std::string& domain = host.domain;
+    const Port& port = host.port;
     const std::string name = service::sample_host_of(domain);
     const DomainWatch::State& state = domains_.state(name);
     Problem unreachable;
@@ -180,8 +185,8 @@ Barrier ReachWatch::barrier_of(const std::string& domain, const Port& port, cons
 std::vector<Barrier> ReachWatch::barriers(const std::set<std::string>& own,
                                           std::map<std::string, ReachCall>& calls) const {
     std::vector<Barrier> all;
-    for (const auto& [key, host] : hosts_) {
-        Barrier barrier = barrier_of(key.first, key.second, host, own);
+    for (const Host& host : hosts_) {
+        Barrier barrier = barrier_of(host, own);
         if (!barrier.problem) continue;
         for (const std::string& each : *host.backends) calls[each].barriers.push_back(barrier);
         all.push_back(std::move(barrier));
@@ -199,9 +204,9 @@ CheckResult ReachWatch::firewall_result() const {
     const std::string check = "visitor-ports";
     if (!firewall_error_.empty())
         return {check, Verdict::Unknown, "not checked: " + firewall_error_};
-    for (const auto& [key, host] : hosts_) {
+    for (const Host& host : hosts_) {
         const Problem found =
-            firewall_problem(domains_.state(service::sample_host_of(key.first)), key.second);
+            firewall_problem(domains_.state(service::sample_host_of(host.domain)), host.port);
         if (found) return {check, Verdict::Problem, found.cause};
     }
     std::string closed;

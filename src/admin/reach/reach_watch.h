@@ -46,6 +46,8 @@ class ReachWatch {
     using Port = std::pair<std::uint16_t, bool>;  ///< The number, and whether it is UDP.
     using Target = std::pair<std::string, std::uint16_t>;
     struct Host {
+        std::string domain{};
+        Port port{};
         service::Shared<std::set<std::string>> backends{};  ///< Many hosts have the same.
         bool is_probed = false;
     };
@@ -59,8 +61,7 @@ class ReachWatch {
     [[nodiscard]] Problem firewall_problem(const DomainWatch::State& domain,
                                            const Port& port) const;
     [[nodiscard]] Problem probe_problem(const Target& target, const Outcome& outcome) const;
-    [[nodiscard]] Barrier barrier_of(const std::string& domain, const Port& port, const Host& host,
-                                     const std::set<std::string>& own) const;
+    [[nodiscard]] Barrier barrier_of(const Host& host, const std::set<std::string>& own) const;
     [[nodiscard]] CheckResult firewall_result() const;
     [[nodiscard]] CheckResult outside_result() const;
 
@@ -70,7 +71,7 @@ class ReachWatch {
     std::uint16_t public_https_port_;
     Baseline& baseline_;
     DomainWatch domains_;
-    std::vector<std::pair<std::pair<std::string, Port>, Host>> hosts_;  ///< Sorted.
+    std::vector<Host> hosts_;  ///< Sorted by domain and port.
     std::map<Port, PortRules> rules_;
     bool has_new_port_ = false;
     std::string firewall_error_ = "the rules have not been read yet";
