@@ -435,6 +435,18 @@ class StoredChanges(SharedCase):
         self.edit(b2, {"basic-auth": [user("fourth")]})
         self.lb.wait_answer(200, headers=login("fourth"))
 
+    def test_commands_name_a_balancer_of_the_latest_release_that_has_no_cache(self):
+        self.restart(self.lb, released_program(LATEST_RELEASE))
+        host = self.backend("b1", config=self.own_folder("b1"))
+        self.wait_together()
+        warning = f"runs an earlier version and ignores options of '{WEB}' (cache)"
+        self.assertIn(warning, self.scrimplb(host, "serve", WEB, "8080", "--cache"))
+        self.assertNotIn("ignores", self.scrimplb(host, "unset", WEB, "cache"))
+        self.assertIn(warning, self.scrimplb(host, "set", WEB, "cache", "true"))
+        self.assertEqual(self.lb.get().status, 200)
+        self.restart(self.lb, SCRIMPLB)
+        self.assertNotIn("ignores", self.scrimplb(host, "set", WEB, "cache-lifetime", "1m"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -8,6 +8,7 @@
 #include "admin/judgement/site_problems.h"
 #include "app/api/records_driver.h"
 #include "app/api/router.h"
+#include "app/backend/backend.h"
 #include "app/cluster/log_text.h"
 #include "app/tunnel/tunnel_driver.h"
 #include "text/json_writer.h"
@@ -313,7 +314,12 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
     change.success = [] { return "the change is served"; };
     change.says_kept = false;
     change.timeout = timeout.value_or(change.timeout);
-    await_delivery(acts.loop, AdminProgress(reply), std::move(change));
+    AdminProgress progress(reply);
+    if (acts.backend != nullptr && !is_dry_run) {
+        for (const std::string& line : acts.backend->earlier_balancers().warnings())
+            progress.report(line);
+    }
+    await_delivery(acts.loop, progress, std::move(change));
 }
 
 admin::Response name_page(const ClusterSession* session) {

@@ -94,6 +94,8 @@ struct NodeActions {
     /// Null if this node has none.
     TunnelDriver* tunnel = nullptr;
     std::function<std::vector<Problem>()> option_problems = [] { return std::vector<Problem>(); };
+    /// Null if this node has no applications.
+    const Backend* backend = nullptr;
 };
 
 void add_node_pages(HttpRouter& router, NodeActions acts);

@@ -94,11 +94,22 @@ bool EarlierBalancers::has_level(std::uint64_t level) const {
     return std::ranges::any_of(known_, [level](const auto& each) { return each.second == level; });
 }
 
+std::vector<std::string> EarlierBalancers::warnings() const {
+    std::vector<std::string> lines;
+    for (const auto& [member, level] : known_) {
+        if (!shortfalls_[level].empty()) lines.push_back(warning(member, level));
+    }
+    return lines;
+}
+
+std::string EarlierBalancers::warning(const std::string& member, std::uint64_t level) const {
+    return "the balancer " + printable(member) + " runs " +
+           (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " +
+           shortfalls_[level] + "; install this version there";
+}
+
 void EarlierBalancers::report_balancer(const std::string& member, std::uint64_t level) const {
-    if (shortfalls_[level].empty()) return;
-    tell_(member, "the balancer " + printable(member) + " runs " +
-                      (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " +
-                      shortfalls_[level] + "; install this version there");
+    if (!shortfalls_[level].empty()) tell_(member, warning(member, level));
 }
 
 namespace {

@@ -47,8 +47,11 @@ class EarlierBalancers {
     void set_applications(const std::vector<service::Application>& applications);
     void handle_event(const swim::MemberEvent& event);
     [[nodiscard]] bool has_level(std::uint64_t level) const;
+    /// Returns a line for each balancer that currently refuses or ignores something.
+    [[nodiscard]] std::vector<std::string> warnings() const;
 
   private:
+    [[nodiscard]] std::string warning(const std::string& member, std::uint64_t level) const;
     void report_balancer(const std::string& member, std::uint64_t level) const;
 
     Tell tell_;
@@ -138,6 +141,7 @@ class Backend {
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
     [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
+    [[nodiscard]] const EarlierBalancers& earlier_balancers() const { return earlier_balancers_; }
     /// With the address of its device, or with the loopback address at which its check has found
     /// it.
     [[nodiscard]] service::Application located(service::Application application) const;

@@ -51,6 +51,14 @@ TEST_F(EarlierBalancersTest, are_named_with_what_they_ignore) {
                             "'shop' (response-headers, hsts); install this version there"});
 }
 
+TEST_F(EarlierBalancersTest, have_warnings_for_commands_until_they_are_upgraded) {
+    meet("old", R"({"type":"load-balancer","scrimplb":1})");
+    EXPECT_EQ(balancers_.warnings().size(), 1U);
+    EXPECT_EQ(balancers_.warnings(), take());
+    meet("old", R"({"type":"load-balancer","scrimplb":2})");
+    EXPECT_EQ(balancers_.warnings(), Texts{});
+}
+
 TEST_F(EarlierBalancersTest, are_named_once_until_something_changes) {
     const std::string old = R"({"type":"load-balancer","scrimplb":1})";
     meet("old", old);

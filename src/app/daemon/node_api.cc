@@ -170,7 +170,8 @@ NodeActions RunningNode::node_actions() {
                 [this] {
                     return plan::option_problems(live_.config().applications,
                                                  peers_.records->changes(), false);
-                }};
+                },
+            .backend = backend()};
 }
 
 void RunningNode::reload_and_report(const NodeActions::Told& report) {
