@@ -140,11 +140,11 @@ def _crossed_a_load(failure, evidence):
 
 
 def _cut_answer(failure, evidence):
-    """Go closes an HTTP/2 connection a second after the last answer is written, and the kernel drops
-    what the client has not read yet if it was just sending, if only that it had read."""
+    """Caddy 2.6 ignores a request that crosses its GOAWAY. If the client then resets that stream, Go
+    1.19 takes it for a protocol error, and closes the connection with all its requests a second later."""
     if failure.protocol == "h2" and "GOAWAY" in failure.reason and any(
             0 <= failure.ended - moment <= TROUBLE_SECONDS for moment in evidence.reloads):
-        return NotPromised("over h2, with answers that were not read yet when a load closed it")
+        return NotPromised("over h2, on connections that Caddy closed after a reload")
     return None
 
 

@@ -178,6 +178,26 @@ func (d *driver) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 		net.JoinHostPort(d.options.Address, strconv.Itoa(d.options.Port)))
 }
 
+// readerFirst delays the error of a write, so that the connection's reader reports its end first.
+// Only the reader's error says whether the server had sent GOAWAY.
+type readerFirst struct{ net.Conn }
+
+func (c readerFirst) Write(data []byte) (int, error) {
+	count, err := c.Conn.Write(data)
+	if err != nil {
+		time.Sleep(100 * time.Millisecond)
+	}
+	return count, err
+}
+
+func (d *driver) dialReaderFirst(ctx context.Context, network, address string) (net.Conn, error) {
+	connection, err := d.dial(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	return readerFirst{connection}, nil
+}
+
 // tls leaves the server's name to who connects.
 func (d *driver) tls(protocols []string) *tls.Config {
 	return &tls.Config{RootCAs: d.roots, NextProtos: protocols}
@@ -205,6 +225,7 @@ func (d *driver) transport(protocol string) *http.Transport {
 		DisableCompression: true}
 	if protocol == "h2" {
 		transport.ForceAttemptHTTP2 = true
+		transport.DialContext = d.dialReaderFirst
 		transport.TLSClientConfig = d.tls([]string{"h2"})
 	} else {
 		transport.TLSNextProto = map[string]func(string, *tls.Conn) http.RoundTripper{}
