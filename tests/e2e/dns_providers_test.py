@@ -1,5 +1,5 @@
 """`scrimplb-fetch records` with each DNS provider: the same cases for all, then their own. Knot is
-real, `exec` is the manual's example, and the others are fakes. Also `public-dns` and `doctor`."""
+real, `exec` is our example script, and the others are fakes. Also `public-dns` and `doctor`."""
 
 import concurrent.futures
 import contextlib
@@ -22,7 +22,7 @@ from harness.http_service import HttpService, Reply
 from harness.knot import Knot
 from harness.network import listen_on
 from harness.node import scrimplb
-from harness.pages import files_of, section_of
+from harness.process import ROOT
 from harness.s3_case import SECRET
 
 DONE, OUTDATED, FAILED = range(3)
@@ -229,9 +229,9 @@ class Exec(Contract, Case):
 
     def setUp(self):
         super().setUp()
-        section = section_of("dns-providers.md", "Any other provider: `exec`")
-        example, self.duckdns = files_of(section, "python")
-        self.config = {"command": [sys.executable, "-SI", self.write("example.py", example)],
+        scripts = pathlib.Path(ROOT, "examples", "scripts")
+        self.duckdns = (scripts / "dns-duckdns.py").read_text(encoding="utf-8")
+        self.config = {"command": [sys.executable, "-SI", str(scripts / "dns-sqlite.py")],
                        "config": {"database": str(self.folder / "db")}}
         self.db = self.enterContext(
             contextlib.closing(sqlite3.connect(self.folder / "db", isolation_level=None)))

@@ -3,7 +3,6 @@ the seeds document between us and the original."""
 
 import json
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -41,8 +40,9 @@ print(json.dumps(answer))
 
 
 def example_of_the_documentation():
-    with open(os.path.join(ROOT, "docs", "helpers.md"), encoding="utf-8") as page:
-        return re.search(r"```sh\n(#!/bin/sh\n.*?)```", page.read(), re.S).group(1)
+    path = os.path.join(ROOT, "examples", "scripts", "seeds-directory.sh")
+    with open(path, encoding="utf-8") as script:
+        return script.read()
 
 
 def command_lines():
