@@ -68,8 +68,10 @@ def section_of(command: Command) -> str:
     lines = subcommand_lines(command) if command.commands else own_options(command)
     has_arguments = command.positionals or (arguments_of(command) and not command.commands)
     usage = f"`{usage_of(command)}`: " if has_arguments else ""
+    # The task pages show the other examples in context.
+    example = examples.strip().partition("\n")[0]
     paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", text,
-                  "\n".join(lines), f"```sh\n{re.sub(r'(?m)^  ', '', examples).strip()}\n```"]
+                  "\n".join(lines), f"```sh\n{example}\n```"]
     return "\n\n".join(filter(None, paragraphs))
 
 

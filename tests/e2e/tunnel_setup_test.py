@@ -320,7 +320,7 @@ class Long(TunnelCase):
         self.type(cloud, f"scrimplb setup balancer --tunnel-endpoint {BALANCER}:4000")
         self.assertIn("unchanged", self.type(cloud, "scrimplb setup balancer --tunnel"))
         self.is_refused(cloud, "scrimplb set tunnel.network 10.9.0.0/16", "scrimplb setup")
-        self.type(cloud, command_of("operations.md", "scrimplb set tunnel.mtu"))
+        self.type(cloud, command_of("troubleshooting.md", "scrimplb set tunnel.mtu"))
         self.wait_for("mtu 1180", lambda: self.type(cloud, "ip link show scrimplb0"))
 
         self.type(near, f"scrimplb serve {DOMAIN} 8080")

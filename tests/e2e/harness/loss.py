@@ -140,8 +140,8 @@ def _crossed_a_load(failure, evidence):
 
 
 def _cut_answer(failure, evidence):
-    """Caddy 2.6 ignores a request that crosses its GOAWAY. If the client then resets that stream, Go
-    1.19 takes it for a protocol error, and closes the connection with all its requests a second later."""
+    """Caddy 2.6 ignores a request that crosses its GOAWAY. If the client then resets that stream,
+    Go 1.19 reports a protocol error, and closes the connection a second later."""
     if failure.protocol == "h2" and "GOAWAY" in failure.reason and any(
             0 <= failure.ended - moment <= TROUBLE_SECONDS for moment in evidence.reloads):
         return NotPromised("over h2, on connections that Caddy closed after a reload")
