@@ -100,7 +100,7 @@ class Certificates(CertificatesCase):
         self.cluster.start_balancer()
         one = self.cluster.add_backend("one", domains=[WEB, *domains]).start()
         self.cluster.wait_routed(one)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, ["one"]), MOMENT, "a first answer")
+        self.cluster.wait_answered_by(WEB, ["one"], MOMENT)
         self.assertEqual([self.shown(domain) for domain in domains], [1, 2, 3])
         self.assertEqual(self.shown("idle.example"), 2)
         with self.assertRaisesRegex(ssl.SSLError, "UNRECOGNIZED_NAME|INTERNAL_ERROR"):
@@ -142,7 +142,7 @@ class Refused(CertificatesCase):
         self.cluster.start_balancer()
         self.cluster.wait_routed(self.cluster.add_backend("one", domains=[WEB, *domains]).start())
         # The route may still be on its way into the proxy, which would read the next files.
-        wait_until(lambda: self.cluster.is_answered_by(WEB, ["one"]), MOMENT, "a first answer")
+        self.cluster.wait_answered_by(WEB, ["one"], MOMENT)
 
     def assert_changes_go_on(self, name):
         backend = self.cluster.add_backend(name, application_name=name,

@@ -25,7 +25,7 @@ class LiveConfig(ClusterCase):
         self.one.start()
         two = self.cluster.add_backend("two").start()
         self.cluster.wait_routed(self.one, two)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, ["one", "two"]), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, ["one", "two"])
         self.cluster.wait_quiet()
 
     def spell(self, name, **members):

@@ -84,7 +84,7 @@ class Names(ClusterCase):
             backend.start()
         self.cluster.balancer.start()
         self.cluster.wait_routed(*backends)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, ["a", "b"]), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, ["a", "b"])
         wait_until(lambda: len(self.cluster.members()) == 3, 30, "each has a name of its own")
 
     def test_one_that_was_away_comes_back_beside_the_one_that_took_its_name(self):

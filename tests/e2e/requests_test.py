@@ -4,7 +4,6 @@ import json
 import unittest
 
 from harness.case import WEB, ClusterCase
-from harness.wait import wait_until
 
 
 class Requests(ClusterCase):
@@ -13,7 +12,7 @@ class Requests(ClusterCase):
         one = self.cluster.add_backend("one", domains=[WEB, "*.wild.scrimp.test"]).start()
         other = self.cluster.add_backend("other", "api", ["*.scrimp.test"]).start()
         self.cluster.wait_routed(one, other)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, {"one"}), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, {"one"})
         self.cluster.wait_quiet()
         for host, name in ((WEB, "one"), (WEB.upper(), "one"), ("a.wild.scrimp.test", "one"),
                            ("b.a.wild.scrimp.test", "one"), ("wild.scrimp.test", "other"),

@@ -40,7 +40,7 @@ class Served(ClusterCase):
         self.cluster.start_balancer()
         backends = [self.cluster.backends[name].start() for name in names]
         self.cluster.wait_routed(*backends)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, names), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, names)
         self.cluster.wait_quiet()
         return backends
 

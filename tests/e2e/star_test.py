@@ -10,7 +10,6 @@ import unittest
 from harness.case import WEB, ClusterCase
 from harness.network import network_for_module
 from harness.size import load_text, size
-from harness.wait import wait_until
 
 BACKENDS = 12
 SECONDS = size("SECONDS", small=20, whole=600)
@@ -34,7 +33,7 @@ class Star(ClusterCase):
         for backend in backends:
             backend.start()
         cluster.wait_routed(*backends, seconds=120)
-        wait_until(lambda: cluster.is_answered_by(WEB, cluster.backends), 20, "a first answer")
+        cluster.wait_answered_by(WEB, cluster.backends)
         cluster.wait_quiet()
         with self.assertRaises(TimeoutError):
             socket.create_connection((addresses[1], backends[1].node.port), 0.5, (addresses[0], 0))

@@ -57,7 +57,7 @@ class Survival(ClusterCase):
                                        [CALLS], "grpc"))
         self.backend.start()
         wait_until(lambda: set(self.proxy.routes()) == {"web", "calls"}, 20, "both are routed")
-        wait_until(lambda: self.cluster.is_answered_by(WEB, {"one"}), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, {"one"})
         self.cluster.wait_quiet()
 
     def test_what_is_open_for_long_survives_every_reload(self):

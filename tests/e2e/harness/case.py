@@ -4,7 +4,6 @@ import sys
 import unittest
 
 from .cluster import Cluster
-from .wait import wait_until
 
 WEB = "web.scrimp.test"
 """The domain of the application that Cluster.add_backend announces unless told otherwise."""
@@ -29,7 +28,7 @@ class ClusterCase(unittest.TestCase):
         self.cluster.start_balancer()
         backends = [self.cluster.add_backend(name).start() for name in names]
         self.cluster.wait_routed(*backends)
-        wait_until(lambda: self.cluster.is_answered_by(WEB, names), 20, "a first answer")
+        self.cluster.wait_answered_by(WEB, names)
         self.cluster.wait_quiet()
         return backends
 

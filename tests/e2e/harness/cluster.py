@@ -167,6 +167,11 @@ class Cluster:
         answer = self.get(host)
         return answer.status == 200 and answer.backend in names
 
+    def wait_answered_by(self, host, names, seconds=20):
+        """Waits until one of `names` has answered, and no worker with older routes accepts."""
+        wait_until(lambda: self.is_answered_by(host, names), seconds, "a first answer")
+        self.nginx.wait_for_old_workers(seconds)
+
     def wait_routed(self, *backends, seconds=20):
         """Until the configuration has all of them and nothing that is to come is missing."""
         wanted = {backend.upstream for backend in backends}

@@ -333,13 +333,7 @@ class Balancer(Host):
         self.wait_for_old_workers()
 
     def wait_for_old_workers(self) -> None:
-        """For a moment after a reload, nginx's old worker accepts connections beside the new."""
-        def accepting() -> int:
-            return sum("shutting down" not in title and "cache" not in title for title in (
-                read(f"/proc/{worker}/cmdline") for worker in self.proxy.workers()))
-
-        if ENGINE == "nginx":
-            wait_until(lambda: accepting() == 1, PATIENCE, "only the new worker accepts")
+        self.proxy.wait_for_old_workers(PATIENCE)
 
     def wait_answered_by(self, *hosts: Host, domain: str = WEB) -> None:
         """Until each of them has answered a visitor, and the balancer has nothing left to do."""

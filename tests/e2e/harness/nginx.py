@@ -10,6 +10,7 @@ import resource
 
 from .distribution import SHUTDOWN_SECONDS, WORKER_CONNECTIONS, nginx_settings
 from .proxy import Proxy, read, version_of
+from .wait import wait_until
 
 NGINX = os.environ.pop("NGINX", "/usr/sbin/nginx")  # nginx has a use of its own for it.
 
@@ -61,6 +62,7 @@ class Nginx(Proxy):
     def __init__(self, directory, workers, connections=WORKER_CONNECTIONS,
                  shutdown_seconds=SHUTDOWN_SECONDS):
         super().__init__(directory, "conf.d")
+        self._worker_count = workers
         self.main = os.path.join(self.prefix, "nginx.conf")
         self.target = os.path.join(self.prefix, "conf.d", "scrimplb.conf")
         self.stream_target = os.path.join(self.prefix, "streams.conf")
@@ -85,6 +87,14 @@ class Nginx(Proxy):
 
     def is_up(self):
         return os.path.exists(os.path.join(self.prefix, "nginx.pid")) and self.workers()
+
+    def wait_for_old_workers(self, seconds):
+        """For a tenth of a second, old workers accept connections beside the new ones."""
+        def accepting():
+            return sum("shutting down" not in title and "cache" not in title for title in (
+                read(f"/proc/{worker}/cmdline") for worker in self.workers()))
+
+        wait_until(lambda: accepting() == self._worker_count, seconds, "only new workers accept")
 
     def reload_command(self):
         return ["sh", "-c", f"kill -HUP $(cat {self.prefix}/nginx.pid)"]

@@ -137,6 +137,9 @@ class Proxy:
         """Process ids of all workers, those that are finishing old requests included."""
         return children_of(self.pid)
 
+    def wait_for_old_workers(self, seconds):
+        """Waits until the workers from before a reload accept no more connections."""
+
     def reload(self):
         run(*self.reload_command())
 

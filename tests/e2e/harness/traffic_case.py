@@ -12,7 +12,7 @@ from .cluster import Cluster
 from .proxy import SHORT_SHUTDOWN_SECONDS
 from .size import load_text
 from .traffic import Hosts, Traffic
-from .wait import join, wait_until
+from .wait import join
 
 PATIENCE = 120
 """Liveness only."""
@@ -83,7 +83,7 @@ class TrafficCase(ClusterCase):
             backend.start()
         self.cluster.wait_routed(*backends, seconds=PATIENCE)
         names = [backend.name for backend in self.cluster.backends.values()]
-        wait_until(lambda: self.cluster.is_answered_by(WEB, names), 20, "an answer")
+        self.cluster.wait_answered_by(WEB, names)
 
     def kill(self, *backends):
         """Their hosts are gone, all in the same moment."""
