@@ -32,6 +32,8 @@ def make_certificate(directory, *further_names):
     names += "".join(f",DNS:{name}" for name in further_names)
     run("openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", f"/CN={DOMAIN}",
         "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1",
+        # Python 3.13 accepts a certificate's issuer only with this extension.
+        "-addext", "keyUsage=digitalSignature,keyCertSign",
         "-addext", f"subjectAltName={names}", "-keyout", key, "-out", chain)
     return chain, key
 
