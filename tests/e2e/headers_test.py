@@ -4,7 +4,10 @@ the real proxy. SCRIMP_ENGINE names it.
 
 import json
 import unittest
+from pathlib import Path
 
+from harness.caddy import CADDY
+from harness.node import scrimplb
 from harness.request_case import CLIENT, ENGINE, FRONT, OPEN, PLAIN, SITE, STRANGER, RequestCase
 
 LIE = "6.6.6.6"
@@ -83,8 +86,16 @@ class Underscores(RequestCase):
         wanted = {"api_key": "k", "x-amz-meta-file_name": "a"}
         own = ["X_Own-Name"] if ENGINE == "nginx" else []
         told = self.told(wanted | dict.fromkeys(self.LOOK_ALIKES + own, LIE), host=self.API)
+        # Debian has backported the removal, so only Caddy's log message identifies those builds.
+        if ENGINE == "caddy" and b"header containing underscore" in Path(CADDY).read_bytes():
+            wanted = dict.fromkeys(wanted)
         self.assertEqual({name: told.get(name) for name in wanted}, wanted)
         self.assertEqual({name for name, value in told.items() if LIE in value}, set())
+
+    def test_status_says_that_only_caddy_may_remove_them(self):
+        status = scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout
+        self.assertEqual("underscore-headers: Caddy removes" in " ".join(status.split()),
+                         ENGINE == "caddy", status)
 
     def test_the_handshake_with_that_site_brings_no_look_alike_to_another(self):
         lies = "".join(f"{name}: {LIE}\r\n" for name in self.LOOK_ALIKES)

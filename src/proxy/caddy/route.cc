@@ -7,6 +7,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/strings.h"
 #include "proxy/caddy/caching.h"
@@ -585,8 +586,16 @@ std::string caddy_without_hsts(std::span<const service::Domain> domains) {
 }
 
 std::optional<std::string> weakens_caddy(const service::Application& application) {
-    if (!application.options->send_timeout) return std::nullopt;
-    return "send-timeout: Caddy cannot limit the pauses in an upload";
+    std::vector<std::string_view> causes;
+    if (application.options->send_timeout)
+        causes.emplace_back("send-timeout: Caddy cannot limit the pauses in an upload");
+    // Debian 13 has this change in its Caddy 2.6.2, so the version does not tell.
+    if (application.options->underscore_headers == true) {
+        causes.emplace_back(
+            "underscore-headers: Caddy removes such headers in Debian 13, and since 2.11.4");
+    }
+    if (causes.empty()) return std::nullopt;
+    return fmt::to_string(fmt::join(causes, "; "));
 }
 
 std::optional<std::string> lacks_caddy(const service::Application& application) {
