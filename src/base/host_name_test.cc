@@ -20,9 +20,15 @@ TEST(HostName, is_not_a_mistyped_address) {
 }
 
 TEST(HostName, has_1_to_253_characters_and_no_space) {
-    EXPECT_TRUE(is_host_name(std::string(253, 'a')));
-    EXPECT_FALSE(is_host_name(std::string(254, 'a')));
+    const std::string label = std::string(63, 'a') + ".";
+    EXPECT_TRUE(is_host_name(label + label + label + std::string(61, 'a')));
+    EXPECT_FALSE(is_host_name(label + label + label + std::string(62, 'a')));
     for (const char* text : {"", ".", "a b"}) EXPECT_FALSE(is_host_name(text)) << text;
+}
+
+TEST(HostName, has_no_empty_or_overlong_label) {
+    EXPECT_FALSE(is_host_name(std::string(64, 'a') + ".example"));
+    for (const char* text : {".a", "a..b", "a.."}) EXPECT_FALSE(is_host_name(text)) << text;
 }
 
 }  // namespace
