@@ -356,6 +356,10 @@ PemContents contents_of_pem(const std::string& path) {
 Result<std::string> clean_certificates(std::string_view text) {
     std::string clean;
     while (const auto body = take_block(text, certificate_label)) {
+        constexpr std::string_view base64_and_spaces =
+            "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/= \t\r\n";
+        if (body->find_first_not_of(base64_and_spaces) != std::string_view::npos)
+            return fail("has a damaged certificate");
         write_block(clean, certificate_label, *body);
     }
     if (text.find(first_line(certificate_label)) != std::string_view::npos) {

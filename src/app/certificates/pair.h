@@ -93,8 +93,8 @@ enum class PemContents : std::uint8_t {
 // before it. So the proxy receives only the certificates and the key, in lines of 64 characters, as
 // in RFC 7468. The content of a block is not checked here; read_pair() does that.
 
-/// Returns all certificates in `text`. Fails if the last one is incomplete. The error is the end of
-/// a sentence.
+/// Returns all certificates in `text`. Fails if one is not base64, or the last one is incomplete.
+/// The error is the end of a sentence.
 [[nodiscard]] Result<std::string> clean_certificates(std::string_view text);
 
 /// Returns the certificates, an empty line, and the key in `key_text` that mbed TLS uses, if there

@@ -33,6 +33,13 @@ TEST(PemText, that_ends_in_a_certificate_is_not_whole) {
     EXPECT_EQ(clean.error().message, "ends in the middle of a certificate");
 }
 
+TEST(PemText, with_other_characters_than_base64_is_damaged) {
+    const auto clean =
+        clean_certificates(block("CERTIFICATE", line) + block("CERTIFICATE", "AA\x88\x06"));
+    ASSERT_FALSE(clean);
+    EXPECT_EQ(clean.error().message, "has a damaged certificate");
+}
+
 TEST(PemText, of_a_pair_has_the_key_and_nothing_that_stands_beside_it) {
     const std::string certificates = block("CERTIFICATE", line);
     const std::string key = block("EC PRIVATE KEY", "KKKK");
