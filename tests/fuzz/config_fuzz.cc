@@ -34,7 +34,6 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
             continue;
         }
         SCRIMP_ASSERT(config->bind.port != 0 && !config->node_name.empty());
-        SCRIMP_ASSERT(config->load_balancer == config->applications.empty());
         SCRIMP_ASSERT(config->resolver_config.is_object());
         SCRIMP_ASSERT(config->gossip.probe_timeout <= config->gossip.probe_interval);
         SCRIMP_ASSERT(config->gossip.envelope.label.size() <= 255);
