@@ -91,7 +91,7 @@ enum class PemContents : std::uint8_t {
 // Parsers of PEM differ in what they accept. mbed TLS, which the balancer uses, finds a certificate
 // wherever its first line begins. OpenSSL requires a line of its own, without a byte-order mark
 // before it. So the proxy receives only the certificates and the key, in lines of 64 characters, as
-// in RFC 7468. The content of a block is not checked here; read_pair() does that.
+// in RFC 7468. Only read_pair() checks what a block encodes.
 
 /// Returns all certificates in `text`. Fails if one is not base64, or the last one is incomplete.
 /// The error is the end of a sentence.
