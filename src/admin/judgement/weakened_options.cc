@@ -26,7 +26,7 @@ std::vector<Problem> weakened_options(const proxy::Generator& generator,
             names[{std::move(cause), std::move(fix)}].insert("'" + application.name.text() + "'");
         };
         if (auto how = generator.weakens != nullptr ? generator.weakens(application) : std::nullopt)
-            add(*std::move(how), "Handle this in the application, or use nginx.");
+            add(*std::move(how), "Handle this in the application, or use another proxy.");
         if (route.cache.epoch != 0 || !service::wants_cache(*application.options)) continue;
         if (service::is_cacheable(application)) {
             add("cache: this balancer serves it without a cache",
