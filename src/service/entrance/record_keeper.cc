@@ -164,7 +164,9 @@ void RecordKeeper::ask(Instant now, Plan plan) {
 
 void RecordKeeper::follow_hand_over(Instant now) {
     const auto is_undecided = [this](const std::string& own) { return !another_serves(own); };
-    const bool is_busy = open_ || !is_current_ || now < paused_until_ ||
+    // Removing our record needs our address, which is not known just after a start.
+    const bool awaits_address = facts_.addresses.empty() && has_own_record();
+    const bool is_busy = open_ || !is_current_ || now < paused_until_ || awaits_address ||
                          std::ranges::any_of(facts_.addresses, is_undecided);
     const Instant tried_until = leaving_since_ + (is_busy ? hand_over_retries : Duration::zero());
     handed_over_at_ =

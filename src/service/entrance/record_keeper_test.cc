@@ -138,6 +138,22 @@ TEST(RecordKeeper, a_planned_stop_waits_for_the_ttl_and_the_last_one_stays) {
     EXPECT_EQ(world.sets["A"], first_alone);
 }
 
+TEST(RecordKeeper, a_stop_just_after_a_start_waits_for_the_address_and_removes_the_record) {
+    World world(2, Writes::OnCondition);
+    start_all(world);
+    Balancer& second = world.balancers[1];
+    second.knows_address = false;
+    world.start(1);
+    second.keeper.value().hand_over(world.now);
+    world.run_for(seconds{5});
+    EXPECT_FALSE(second.handed_over);
+    second.knows_address = true;
+    world.gossip();
+    world.run_for(seconds{80});
+    EXPECT_TRUE(second.handed_over);
+    EXPECT_EQ(world.sets["A"], first_alone);
+}
+
 TEST(RecordKeeper, a_failing_provider_is_reported_and_delays_a_stop_by_30_s) {
     World world(2, Writes::OnCondition);
     start_all(world);

@@ -34,6 +34,7 @@ struct Balancer {
     std::array<bool, 3> hears{true, true, true};    ///< Each balancer, by gossip.
     std::string lack{};
     bool is_cut_off = false;
+    bool knows_address = true;
     std::optional<RecordKeeper> keeper{};  ///< Nothing while the daemon does not run.
     int run = 0;                           ///< Answers to an earlier daemon are lost.
     std::optional<Instant> handed_over{};
@@ -119,6 +120,7 @@ class World {
         Balancer& one = balancers[i];
         BalancerFacts facts{one.is_proxy_up, one.lack, {one.address}, {"c"}};
         facts.is_cut_off = one.is_cut_off;
+        if (!one.knows_address) facts.addresses.clear();
         for (std::size_t other = 0; other < balancers.size(); ++other) {
             if (other != i && balancers[other].keeper && one.hears.at(other)) {
                 facts.living.insert(balancers[other].id);
