@@ -589,7 +589,7 @@ std::optional<std::string> weakens_caddy(const service::Application& application
     std::vector<std::string_view> causes;
     if (application.options->send_timeout)
         causes.emplace_back("send-timeout: Caddy cannot limit the pauses in an upload");
-    // Debian 13 has this change in its Caddy 2.6.2, so the version does not tell.
+    // Debian 13's Caddy 2.6.2 also removes them, so the warning cannot depend on the version.
     if (application.options->underscore_headers == true) {
         causes.emplace_back(
             "underscore-headers: Caddy removes such headers in Debian 13, and since 2.11.4");
