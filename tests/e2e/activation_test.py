@@ -1,6 +1,7 @@
 """A daemon without any rights, and the helper that has them: applications are served, and whatever
 is asked of the helper by whomever, nothing reaches the proxy but what the generator writes."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -16,6 +17,7 @@ from harness.caddy import Caddy
 from harness.case import ClusterCase
 from harness.cluster import Cluster
 from harness.haproxy import Haproxy
+from harness.http2 import Visits
 from harness.node import scrimplb
 from harness.packaged import DAEMON, add_helper, start_daemon
 from harness.shared_program import open_to_all
@@ -149,6 +151,27 @@ class BehindCaddy(HelperCase):
 class WithoutRoot(HelperCase):
     def test_a_certificate_that_breaks_stops_no_change(self):
         self.breaks_the_certificate()
+
+    def test_a_short_keepalive_time_stays_in_force_after_the_operator_removes_it(self):
+        nginx = self.cluster.nginx
+        main = pathlib.Path(nginx.main)
+        original = main.read_text(encoding="utf-8")
+        main.write_text(original.replace("http {", "http { keepalive_time 1s;"), encoding="utf-8")
+        self.start_unprivileged()
+        self.cluster.wait_routed(self.cluster.add_backend("one").start())
+        self.wait_answered("one")
+        self.assertIn(b"    keepalive_time 1000ms;\n", self.target())
+
+        main.write_text(original, encoding="utf-8")
+        nginx.reload()
+        self.cluster.wait_quiet()
+        tcp = socket.create_connection(("127.0.0.1", nginx.https_port), 20)
+        kept = self.enterContext(contextlib.closing(Visits(nginx.chain, "web.scrimp.test", tcp)))
+        wait_until(lambda: kept.get("/") and kept.has_ended, 20, "the connection ends", every=0.2)
+
+        self.cluster.add_backend("two").start()
+        self.wait_answered("two")
+        self.assertIn(b"    keepalive_time 1m;\n", self.target())
 
     def test_a_generation_that_was_stored_without_a_note_can_be_rolled_back_to(self):
         socket_path = self.balancer.config["load-balancer-config"].pop("activation-socket")

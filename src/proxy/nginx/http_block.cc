@@ -1,5 +1,6 @@
 #include "proxy/nginx/http_block.h"
 
+#include "base/ascii.h"
 #include "base/lines.h"
 
 namespace scrimp::proxy {
@@ -13,11 +14,22 @@ constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
 constexpr std::string_view variables_size = " variables_hash_max_size";
 constexpr std::string_view connection_limit = " limit_conn";
-constexpr std::string_view short_lifetime = " keepalive_time (short)";
+constexpr std::string_view lifetime_ms = " keepalive_time in ms ";
 constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
 constexpr std::string_view log_off = " access_log (off)";
 constexpr std::string_view log_missing = " access_log (none)";
+
+/// A longer time is ignored, so that a forged sentence cannot extend our own limit.
+std::optional<std::chrono::milliseconds> read_lifetime(std::string_view line) {
+    const std::size_t at = line.find(lifetime_ms);
+    if (at == std::string_view::npos) return std::nullopt;
+    line.remove_prefix(at + lifetime_ms.size());
+    const auto count = ascii::parse_integer<std::uint32_t>(take_until(line, ' '));
+    if (!count || std::chrono::milliseconds{*count} >= nginx_connection_lifetime)
+        return std::nullopt;
+    return std::chrono::milliseconds{*count};
+}
 
 /// Reads the first line that begins with `mark` and the sentence. Lines of nginx and quoted values
 /// begin otherwise.
@@ -38,7 +50,7 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                          .needs_stream_block = has(stream_block),
                          .limits_streams = has(stream_limit),
                          .sizes_variables = has(variables_size),
-                         .renews_connections = has(short_lifetime)};
+                         .short_lifetime = read_lifetime(line)};
     }
     return std::nullopt;
 }
@@ -60,7 +72,8 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.needs_stream_block) sentence += stream_block;
     if (http.limits_streams) sentence += stream_limit;
     if (http.sizes_variables) sentence += variables_size;
-    if (http.renews_connections) sentence += short_lifetime;
+    if (http.short_lifetime)
+        sentence.append(lifetime_ms).append(std::to_string(http.short_lifetime->count()));
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

@@ -7,6 +7,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -30,8 +31,8 @@ struct NginxHttp {
     bool needs_stream_block = false;
     bool limits_streams = false;   ///< The operator's stream block has a limit_conn.
     bool sizes_variables = false;  ///< variables_hash_max_size.
-    /// keepalive_time is at most nginx_connection_lifetime.
-    bool renews_connections = false;
+    /// keepalive_time, if it is shorter than nginx_connection_lifetime.
+    std::optional<std::chrono::milliseconds> short_lifetime{};
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

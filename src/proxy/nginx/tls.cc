@@ -147,11 +147,13 @@ void write_connection_lifetime(Text& text, const RenderOptions& options) {
     constexpr std::uint32_t limits_lifetime_since = 1'019'010;
     if (nginx_version(options) >= nginx_keeping_idle) {
         text.line("keepalive_min_timeout 5s;");
-    } else if (nginx_version(options) >= limits_lifetime_since &&
-               !nginx_http(options).renews_connections) {
+    } else if (nginx_version(options) >= limits_lifetime_since) {
         // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
         // reload. That connection would keep the former guards and backends for an hour.
-        text.line(fmt::format("keepalive_time {}m;", nginx_connection_lifetime.count()));
+        // The operator's shorter time is copied, because they may remove it later.
+        const auto shorter = nginx_http(options).short_lifetime;
+        text.line(shorter ? fmt::format("keepalive_time {}ms;", shorter->count())
+                          : fmt::format("keepalive_time {}m;", nginx_connection_lifetime.count()));
     }
 }
 

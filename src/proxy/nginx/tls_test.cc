@@ -383,13 +383,16 @@ TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
     }
 }
 
-TEST(NginxTls, keeps_a_shorter_connection_lifetime_of_the_operator) {
+TEST(NginxTls, copies_only_a_shorter_connection_lifetime_of_the_operator) {
     auto options = options_with({});
     options.proxy_version = 1'022'001;
-    options.learned = nginx_http_sentence({.renews_connections = true});
-    const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
-    EXPECT_EQ(text.find("    keepalive_time "), std::string::npos);
-    EXPECT_TRUE(check_nginx_rendering(text, options_with({})));
+    for (const auto& [seconds, line] : {std::pair(30, "    keepalive_time 30000ms;\n"),
+                                        std::pair(3600, "    keepalive_time 1m;\n")}) {
+        options.learned = nginx_http_sentence({.short_lifetime = std::chrono::seconds{seconds}});
+        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        EXPECT_NE(text.find(line), std::string::npos) << line;
+        EXPECT_TRUE(check_nginx_rendering(text, options_with({})));
+    }
 }
 
 TEST(NginxTls, agrees_on_keys_by_the_hybrid_where_nginx_knows_it) {

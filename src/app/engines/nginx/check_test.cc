@@ -401,16 +401,21 @@ TEST_F(CheckNginx, says_what_the_http_block_sets_if_the_candidate_was_made_for_a
     EXPECT_EQ(said_, "The http block of nginx sets: nothing for us\n");
 }
 
-TEST_F(CheckNginx, reports_a_connection_lifetime_only_if_it_is_as_short_as_ours) {
+TEST_F(CheckNginx, reports_a_connection_lifetime_only_if_it_is_shorter_than_ours) {
     write("conf.d/.lb.conf.candidate", good);
-    for (const auto& [lifetime, is_short] :
-         {std::pair("30s", true), std::pair("60", true), std::pair("1m", true),
-          std::pair("500ms", true), std::pair("61", false), std::pair("1m1s", false),
-          std::pair("1h", false), std::pair("1d", false)}) {
-        write_main(std::string("keepalive_time ") + lifetime + "; include conf.d/*.conf;");
+    const std::string sets = "The http block of nginx sets: keepalive_time in ms ";
+    const std::vector<std::pair<std::string, std::string>> reports = {{"30s", sets + "30000\n"},
+                                                                      {"59", sets + "59000\n"},
+                                                                      {"500ms", sets + "500\n"},
+                                                                      {"1m", ""},
+                                                                      {"61", ""},
+                                                                      {"1m1s", ""},
+                                                                      {"1h", ""},
+                                                                      {"1d", ""}};
+    for (const auto& [lifetime, report] : reports) {
+        write_main("keepalive_time " + lifetime + "; include conf.d/*.conf;");
         EXPECT_EQ(check(), 0) << said_;
-        EXPECT_EQ(said_, is_short ? "The http block of nginx sets: keepalive_time (short)\n" : "")
-            << lifetime;
+        EXPECT_EQ(said_, report) << lifetime;
     }
 }
 

@@ -204,13 +204,15 @@ constexpr std::array read_directives = {body_size,          bucket_size, header_
                                         variables_size,     access_log,  connection_limit,
                                         connection_lifetime};
 
-bool is_short_lifetime(const NginxDirective& directive) {
-    if (directive.parameters.empty()) return false;
+std::optional<std::chrono::milliseconds> short_lifetime_of(const NginxDirective& directive) {
+    if (directive.parameters.empty()) return std::nullopt;
     const std::string text(directive.parameters.front());
     // A number without a unit means seconds.
     const auto time =
         parse_duration(text.ends_with('s') || text.ends_with('m') ? text : text + "s");
-    return time && *time <= proxy::nginx_connection_lifetime;
+    if (!time || *time < Duration::zero() || *time >= proxy::nginx_connection_lifetime)
+        return std::nullopt;
+    return std::chrono::floor<std::chrono::milliseconds>(*time);
 }
 
 /// Takes one more access_log of the block: `off` holds despite others.
@@ -235,8 +237,7 @@ proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& tar
         if (name == header_size) http.sizes_headers = true;
         if (name == variables_size) http.sizes_variables = true;
         if (name == connection_limit) http.limits_connections = true;
-        if (name == connection_lifetime)
-            http.renews_connections = is_short_lifetime(setting.directive);
+        if (name == connection_lifetime) http.short_lifetime = short_lifetime_of(setting.directive);
     });
     return http;
 }
