@@ -11,6 +11,8 @@ namespace {
 constexpr Backoff move_pauses{std::chrono::minutes{1}, std::chrono::hours{1}};
 /// While the address is on its way to another balancer.
 constexpr Duration moving_probe_period = std::chrono::seconds{1};
+/// After this time, a balancer has probed the address and joined the other balancers.
+constexpr Duration floating_start_longest = 2 * entrance_probe_longest;
 
 }  // namespace
 
@@ -61,7 +63,11 @@ void FloatingKeeper::handle_deadline(Instant now) {
     }
     if (probes_.begin(now)) actions_.add(ProbeAddress{address_});
     const bool has_successor = !std::ranges::includes(facts_.leaving, facts_.living);
-    if (give_up_at_ != never && (now >= give_up_at_ || holder_ != self_ || !has_successor)) {
+    started_at_ = std::min(started_at_, now);
+    const bool is_starting = now < started_at_ + floating_start_longest;
+    const bool another_holds = !holder_.empty() && holder_ != self_;
+    const bool waits = !another_holds && (is_starting || (holder_ == self_ && has_successor));
+    if (give_up_at_ != never && (now >= give_up_at_ || !waits)) {
         give_up_at_ = never;
         actions_.add(HandedOver{});
     }

@@ -61,6 +61,7 @@ class FloatingKeeper {
     std::string self_;
     BalancerFacts facts_;
     Probes probes_;
+    Instant started_at_ = never;
     std::string holder_;
     Instant offered_since_ = never;  ///< `never` while the holder wants to keep the address.
     bool is_taking_ = false;

@@ -91,6 +91,33 @@ TEST_F(Floating, a_holder_stops_once_another_has_it) {
     EXPECT_TRUE(is_handed_over_);
 }
 
+TEST_F(Floating, a_holder_that_stops_just_after_its_start_waits_for_a_successor) {
+    holder_ = "b";
+    facts_.living = {};
+    keeper_.hand_over(now_);
+    run_for(3);
+    facts_.living = {"c"};
+    run_for(20);
+    EXPECT_FALSE(is_handed_over_);
+    holder_ = "c";
+    run_for(2);
+    EXPECT_TRUE(is_handed_over_);
+}
+
+TEST_F(Floating, a_lone_holder_that_stops_just_after_its_start_waits_six_seconds) {
+    holder_ = "b";
+    facts_.living = {};
+    keeper_.hand_over(now_);
+    run_for(6);
+    EXPECT_TRUE(is_handed_over_);
+}
+
+TEST_F(Floating, a_balancer_without_the_address_stops_after_its_first_probe) {
+    keeper_.hand_over(now_);
+    run_for(1);
+    EXPECT_TRUE(is_handed_over_);
+}
+
 TEST_F(Floating, a_split_moves_it_ever_less_often) {
     facts_.living = {};
     for (int i = 0; i < 360; ++i) {

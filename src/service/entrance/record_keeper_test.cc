@@ -154,6 +154,19 @@ TEST(RecordKeeper, a_stop_just_after_a_start_waits_for_the_address_and_removes_t
     EXPECT_EQ(world.sets["A"], first_alone);
 }
 
+TEST(RecordKeeper, an_address_that_stays_unknown_delays_a_stop_by_30_s) {
+    World world(2, Writes::OnCondition);
+    start_all(world);
+    Balancer& second = world.balancers[1];
+    second.knows_address = false;
+    world.start(1);
+    second.keeper.value().hand_over(world.now);
+    world.run_for(seconds{29});
+    EXPECT_FALSE(second.handed_over);
+    world.run_for(seconds{2});
+    EXPECT_TRUE(second.handed_over);
+}
+
 TEST(RecordKeeper, a_failing_provider_is_reported_and_delays_a_stop_by_30_s) {
     World world(2, Writes::OnCondition);
     start_all(world);
