@@ -309,14 +309,17 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
         timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
     });
     if (!valid) return reply->send(admin::problem(400, valid.error().message));
-    AwaitedChange change =
-        own_change(acts, std::move(scope), "this machine has the change", is_dry_run);
+    AwaitedChange change = own_change(acts, scope, "this machine has the change", is_dry_run);
     change.success = [] { return "the change is served"; };
     change.says_kept = false;
     change.timeout = timeout.value_or(change.timeout);
     AdminProgress progress(reply);
     if (acts.backend != nullptr && !is_dry_run) {
-        for (const std::string& line : acts.backend->earlier_balancers().warnings())
+        std::vector<service::Application> changed = acts.backend->applications();
+        std::erase_if(changed, [&scope](const service::Application& each) {
+            return !service::is_in_scope(each.name.text(), scope);
+        });
+        for (const std::string& line : acts.backend->earlier_balancers().warnings(changed))
             progress.report(line);
     }
     await_delivery(acts.loop, progress, std::move(change));

@@ -55,6 +55,20 @@ std::string shortfall_at(std::uint64_t level,
     return text;
 }
 
+std::vector<service::Application> only_with_options(
+    const std::vector<service::Application>& applications) {
+    std::vector<service::Application> all = service::with_paths_apart(applications);
+    std::erase_if(all, [](const service::Application& each) { return !each.options; });
+    return all;
+}
+
+std::string shortfall_warning(const std::string& member, std::uint64_t level,
+                              const std::string& shortfall) {
+    return "the balancer " + printable(member) + " runs " +
+           (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " + shortfall +
+           "; install this version there";
+}
+
 }  // namespace
 
 EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& applications, Tell tell)
@@ -64,8 +78,7 @@ EarlierBalancers::EarlierBalancers(const std::vector<service::Application>& appl
 
 void EarlierBalancers::set_applications(const std::vector<service::Application>& applications) {
     const auto before = shortfalls_;
-    std::vector<service::Application> with_options = service::with_paths_apart(applications);
-    std::erase_if(with_options, [](const service::Application& each) { return !each.options; });
+    const std::vector<service::Application> with_options = only_with_options(applications);
     for (std::size_t level = 0; level < shortfalls_.size(); ++level) {
         shortfalls_[level] = shortfall_at(level, with_options);
     }
@@ -94,22 +107,19 @@ bool EarlierBalancers::has_level(std::uint64_t level) const {
     return std::ranges::any_of(known_, [level](const auto& each) { return each.second == level; });
 }
 
-std::vector<std::string> EarlierBalancers::warnings() const {
+std::vector<std::string> EarlierBalancers::warnings(
+    const std::vector<service::Application>& applications) const {
     std::vector<std::string> lines;
     for (const auto& [member, level] : known_) {
-        if (!shortfalls_[level].empty()) lines.push_back(warning(member, level));
+        const std::string shortfall = shortfall_at(level, only_with_options(applications));
+        if (!shortfall.empty()) lines.push_back(shortfall_warning(member, level, shortfall));
     }
     return lines;
 }
 
-std::string EarlierBalancers::warning(const std::string& member, std::uint64_t level) const {
-    return "the balancer " + printable(member) + " runs " +
-           (level == 0 ? "the original Scrimp LB" : "an earlier version") + " and " +
-           shortfalls_[level] + "; install this version there";
-}
-
 void EarlierBalancers::report_balancer(const std::string& member, std::uint64_t level) const {
-    if (!shortfalls_[level].empty()) tell_(member, warning(member, level));
+    if (!shortfalls_[level].empty())
+        tell_(member, shortfall_warning(member, level, shortfalls_[level]));
 }
 
 namespace {

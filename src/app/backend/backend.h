@@ -47,11 +47,11 @@ class EarlierBalancers {
     void set_applications(const std::vector<service::Application>& applications);
     void handle_event(const swim::MemberEvent& event);
     [[nodiscard]] bool has_level(std::uint64_t level) const;
-    /// Returns a line for each balancer that currently refuses or ignores something.
-    [[nodiscard]] std::vector<std::string> warnings() const;
+    /// Returns a line for each balancer that refuses or ignores something of these applications.
+    [[nodiscard]] std::vector<std::string> warnings(
+        const std::vector<service::Application>& applications) const;
 
   private:
-    [[nodiscard]] std::string warning(const std::string& member, std::uint64_t level) const;
     void report_balancer(const std::string& member, std::uint64_t level) const;
 
     Tell tell_;

@@ -53,10 +53,12 @@ TEST_F(EarlierBalancersTest, are_named_with_what_they_ignore) {
 
 TEST_F(EarlierBalancersTest, have_warnings_for_commands_until_they_are_upgraded) {
     meet("old", R"({"type":"load-balancer","scrimplb":1})");
-    EXPECT_EQ(balancers_.warnings().size(), 1U);
-    EXPECT_EQ(balancers_.warnings(), take());
+    const std::vector changed = {shop(with_policy)};
+    EXPECT_EQ(balancers_.warnings(changed).size(), 1U);
+    EXPECT_EQ(balancers_.warnings(changed), take());
+    EXPECT_EQ(balancers_.warnings({shop({})}), Texts{});
     meet("old", R"({"type":"load-balancer","scrimplb":2})");
-    EXPECT_EQ(balancers_.warnings(), Texts{});
+    EXPECT_EQ(balancers_.warnings(changed), Texts{});
 }
 
 TEST_F(EarlierBalancersTest, are_named_once_until_something_changes) {

@@ -23,12 +23,6 @@ constexpr Duration offline_finding_keep = std::chrono::seconds{10};
 /// Each is probed by every command. Beyond this, the one that went first is forgotten.
 constexpr std::ptrdiff_t gone_balancers_max = 16;
 
-bool is_in_scope(const RefusedApplication& refused, const DeliveryScope& scope) {
-    return !scope || std::ranges::any_of(*scope, [&refused](const std::string& name) {
-        return refused.name.empty() || equal_but_for_case(name, refused.name);
-    });
-}
-
 /// `cause` continues a sentence that begins with the balancer's name.
 Problem balancer_problem(const ProblemKind& kind, const std::string& balancer,
                          const std::string& cause, std::string fix = "") {
@@ -276,13 +270,19 @@ void Deliveries::handle_probed(Instant now, const std::string& balancer, bool ac
     }
 }
 
+bool is_in_scope(std::string_view application, const DeliveryScope& scope) {
+    return !scope || std::ranges::any_of(*scope, [application](const std::string& name) {
+        return application.empty() || equal_but_for_case(name, application);
+    });
+}
+
 Delivery Deliveries::outcome(Instant since, const DeliveryScope& scope) const {
     if (balancers_.empty()) return {.note = "no balancer is known yet"};
     if (!is_announced_) return pending_delivery("The change has not been announced yet.");
     std::vector<Delivery> parts;
     for (const auto& [name, peer] : balancers_) {
         const auto refused = std::ranges::find_if(
-            peer.refused, [&scope](const auto& each) { return is_in_scope(each, scope); });
+            peer.refused, [&scope](const auto& each) { return is_in_scope(each.name, scope); });
         if (!is_fresh(peer, since)) {
             parts.push_back(
                 {Delivery::State::Pending,

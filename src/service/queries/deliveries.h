@@ -56,6 +56,9 @@ struct DeliveryReport {
 /// The applications whose refusal counts against a change. Nothing: all of them.
 using DeliveryScope = std::optional<std::vector<std::string>>;
 
+/// An empty name stands for any application.
+[[nodiscard]] bool is_in_scope(std::string_view application, const DeliveryScope& scope);
+
 /// For a change that takes applications away, which no refusal hinders.
 inline const DeliveryScope scope_of_removal{std::in_place};
 
