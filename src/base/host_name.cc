@@ -5,12 +5,11 @@ namespace {
 
 /// Whether each label has 1 to 63 characters, as a DNS message requires.
 bool has_valid_labels(std::string_view name) {
-    constexpr std::size_t label_chars_max = 63;
     std::size_t length = 0;
     for (const char c : name) {
         if (c == '.' && length == 0) return false;
         length = c == '.' ? 0 : length + 1;
-        if (length > label_chars_max) return false;
+        if (length > host_label_chars_max) return false;
     }
     return length > 0;
 }

@@ -8,6 +8,8 @@ namespace scrimp {
 
 /// As text; RFC 1035 allows 255 octets on the wire.
 inline constexpr std::size_t host_name_chars_max = 253;
+/// RFC 1035, 2.3.4.
+inline constexpr std::size_t host_label_chars_max = 63;
 
 /// Whether the name can be looked up: letters, digits, '-', '_' and dots, perhaps one at the end.
 /// Docker Compose gives containers names with '_'. A text whose last label is a number is a

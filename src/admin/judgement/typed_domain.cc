@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/host_name.h"
 #include "base/strings.h"
 #include "text/edited_text.h"
 
@@ -12,7 +13,6 @@ namespace scrimp::admin {
 namespace {
 
 constexpr std::string_view prefix = "xn--";
-constexpr std::size_t label_bytes_max = 63;
 
 /// RFC 3492, 5.
 constexpr std::uint32_t base = 36;
@@ -134,7 +134,7 @@ bool is_plain(std::u32string_view label) {
 
 void append_label(std::string& text, std::string_view label) {
     const std::string small = lower(label);
-    if (small.starts_with(prefix) && small.size() <= label_bytes_max) {
+    if (small.starts_with(prefix) && small.size() <= host_label_chars_max) {
         const auto points = decoded(std::string_view(small).substr(prefix.size()));
         if (points && is_plain(*points)) {
             for (const char32_t point : *points) append_utf8(text, point);

@@ -9,6 +9,7 @@
 
 #include "base/ascii.h"
 #include "base/endpoint.h"
+#include "base/host_name.h"
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/access_control.h"
@@ -22,8 +23,6 @@ namespace scrimp::service {
 namespace {
 
 constexpr std::size_t name_chars_max = 63;
-constexpr std::size_t label_chars_max = 63;    // RFC 1035, 2.3.4
-constexpr std::size_t domain_chars_max = 253;  // As text; RFC 1035 allows 255 octets on the wire.
 
 /// Long enough to recognise a text, short enough for a log line.
 constexpr std::size_t quoted_chars_max = 80;
@@ -42,7 +41,7 @@ std::string quoted(std::string_view text) {
 /// The fault of one label; nothing if it is valid.
 std::optional<std::string> fault_of_label(std::string_view label) {
     if (label.empty()) return "has an empty label";
-    if (label.size() > label_chars_max) return "has a label of more than 63 characters";
+    if (label.size() > host_label_chars_max) return "has a label of more than 63 characters";
     if (label == "*") return "has a misplaced *; a wildcard must look like *.example.com";
     for (const char c : label) {
         if (static_cast<unsigned char>(c) >= 0x80) return "is not ASCII; write it in punycode";
@@ -133,7 +132,7 @@ std::string Name::folded() const {
 
 Result<Domain> Domain::parse(std::string_view text) {
     if (text.empty()) return fail("must not be empty");
-    if (text.size() > domain_chars_max) {
+    if (text.size() > host_name_chars_max) {
         return fail(quoted(text) + " has " + std::to_string(text.size()) +
                     " characters, at most 253 are allowed");
     }
