@@ -7,7 +7,9 @@
 #include <fmt/ranges.h>
 
 #include "admin/judgement/typed_domain.h"
+#include "base/assert.h"
 #include "base/lines.h"
+#include "base/sorted.h"
 #include "base/strings.h"
 #include "problems/site_kinds.h"
 #include "text/text_format.h"
@@ -25,13 +27,31 @@ std::set<std::string> parse_stored_addresses(std::string_view text) {
     return addresses;
 }
 
+/// Returns `latest` after setting it to `addresses`. An equal set is reused, which saves memory.
+DomainWatch::Addresses shared_with(DomainWatch::Addresses& latest,
+                                   std::set<std::string> addresses) {
+    if (*latest != addresses) latest = DomainWatch::Addresses(std::move(addresses));
+    return latest;
+}
+
 }  // namespace
 
 bool DomainWatch::set_domains(const std::set<std::string>& domains) {
-    std::erase_if(domains_, [&](const auto& each) { return !domains.contains(each.first); });
+    const std::vector<Entry> before = std::exchange(domains_, {});
+    domains_.reserve(domains.size());
     bool has_new = false;
-    for (const std::string& each : domains) has_new |= domains_[each].asked_at == Instant::min();
+    for (const std::string& each : domains) {
+        const Entry* const known = find_sorted(before, each, &Entry::first);
+        domains_.emplace_back(each, known == nullptr ? State() : known->second);
+        has_new |= domains_.back().second.asked_at == Instant::min();
+    }
     return has_new;
+}
+
+const DomainWatch::State& DomainWatch::state(const std::string& domain) const {
+    const Entry* const found = find_sorted(domains_, domain, &Entry::first);
+    SCRIMP_ASSERT(found != nullptr);
+    return found->second;
 }
 
 service::Lookups DomainWatch::next_lookups(Instant now) {
@@ -46,7 +66,7 @@ service::Lookups DomainWatch::next_lookups(Instant now) {
     order.resize(std::min(order.size(), lookups_per_round));
     service::Lookups lookups;
     for (auto& [asked_at, domain] : order) {
-        domains_.at(domain).asked_at = now;
+        find_sorted(domains_, domain, &Entry::first)->second.asked_at = now;
         lookups.all.push_back({std::move(domain)});
     }
     return lookups;
@@ -54,8 +74,8 @@ service::Lookups DomainWatch::next_lookups(Instant now) {
 
 void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
                                 const std::set<std::string>& own) {
-    const auto found = domains_.find(lookup.name);
-    if (found == domains_.end()) return;
+    Entry* const found = find_sorted(domains_, lookup.name, &Entry::first);
+    if (found == nullptr) return;
     State& state = found->second;
     // This machine's own settings must not confirm a record that was deleted.
     const std::string published_key = "published " + lookup.name;
@@ -71,11 +91,11 @@ void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
     const std::string addresses = stored_addresses(found_addresses);
     baseline_.record(now, "resolves " + lookup.name, exists, addresses);
     baseline_.record(now, "leads " + lookup.name, is_own, addresses);
-    state.error = lookup.error;
-    if (!state.error.empty()) return;
-    const bool has_changed = state.addresses != found_addresses || *state.not_own != not_own;
-    state.addresses = found_addresses;
-    state.not_own = FewAddresses(std::move(not_own));
+    state.error = service::Shared(lookup.error);
+    if (state.error) return;
+    const bool has_changed = *state.addresses != found_addresses || *state.not_own != not_own;
+    state.addresses = shared_with(latest_addresses_, found_addresses);
+    state.not_own = shared_with(latest_not_own_, std::move(not_own));
     if (has_changed && state.stray) state.failures = 0;
     if (has_changed) state.stray = state.unchecked = {};
     state.is_resolved = true;
@@ -90,7 +110,7 @@ void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
 
 void DomainWatch::revisit() {
     for (auto& [domain, state] : domains_)
-        state.needs_visit = !state.addresses.empty() && !state.is_own;
+        state.needs_visit = !state.addresses->empty() && !state.is_own;
 }
 
 std::optional<std::string> DomainWatch::next_visit() const {
@@ -101,8 +121,8 @@ std::optional<std::string> DomainWatch::next_visit() const {
 
 void DomainWatch::handle_visit(Instant now, const std::string& domain,
                                std::optional<bool> leads_here, const VisitedAddresses& facts) {
-    const auto visited = domains_.find(domain);
-    if (visited == domains_.end()) return;
+    const Entry* const visited = find_sorted(domains_, domain, &Entry::first);
+    if (visited == nullptr) return;
     for (auto& [name, state] : domains_) {
         if (!state.needs_visit || state.addresses != visited->second.addresses) continue;
         state.needs_visit = false;
@@ -111,7 +131,8 @@ void DomainWatch::handle_visit(Instant now, const std::string& domain,
         state.failures = state.stray || (leads_here == false && has_moved(name, state))
                              ? std::min(state.failures + 1, reach_failures_min)
                              : 0;
-        baseline_.record(now, "leads " + name, state.leads_here, stored_addresses(state.addresses));
+        baseline_.record(now, "leads " + name, state.leads_here,
+                         stored_addresses(*state.addresses));
     }
 }
 
@@ -130,11 +151,11 @@ void DomainWatch::judge_addresses(Instant now, State& state, const VisitedAddres
         baseline_.record(now, key, facts.has_other_balancers && !is_silent && !is_foreign);
         const bool has_route = std::ranges::any_of(facts.own, [&](const std::string& each) {
             return is_ipv6(each) == is_ipv6(address) &&
-                   (!is_private_address(each) || state.addresses.contains(each));
+                   (!is_private_address(each) || state.addresses->contains(each));
         });
         // Without a CDN or another balancer, an IPv6 address can only be one of this machine's.
         const bool must_be_own = is_ipv6(address) && !facts.has_other_balancers &&
-                                 state.not_own->size() < state.addresses.size();
+                                 state.not_own->size() < state.addresses->size();
         const bool is_balancer = facts.has_other_balancers && baseline_.find(key) != nullptr;
         if (is_foreign || (is_silent && (has_route || must_be_own) && !is_balancer)) {
             stray.insert(address);
@@ -142,8 +163,8 @@ void DomainWatch::judge_addresses(Instant now, State& state, const VisitedAddres
             unchecked.insert(address);
         }
     }
-    state.stray = FewAddresses(std::move(stray));
-    state.unchecked = FewAddresses(std::move(unchecked));
+    state.stray = Addresses(std::move(stray));
+    state.unchecked = Addresses(std::move(unchecked));
 }
 
 /// With the same addresses, a failed visit may be a router without hairpin NAT. A switch between
@@ -153,14 +174,14 @@ bool DomainWatch::has_moved(const std::string& domain, const State& state) const
     if (before == nullptr) return false;
     const std::set<std::string> known = parse_stored_addresses(*before);
     const bool was_private = std::ranges::all_of(known, is_private_address);
-    return std::ranges::any_of(state.addresses, [&](const std::string& each) {
+    return std::ranges::any_of(*state.addresses, [&](const std::string& each) {
         return is_private_address(each) == was_private && !known.contains(each);
     });
 }
 
 Problem DomainWatch::problem(const std::string& domain) const {
-    const State& state = domains_.at(domain);
-    const bool is_deleted = state.is_resolved && state.addresses.empty();
+    const State& state = this->state(domain);
+    const bool is_deleted = state.is_resolved && state.addresses->empty();
     if (!is_deleted && state.failures < reach_failures_min) return {};
     if (state.stray) {
         const std::string& address = *state.stray->begin();
@@ -181,7 +202,7 @@ Problem DomainWatch::problem(const std::string& domain) const {
             ? fmt::format("{} no longer has a DNS record.", typed_domain(domain))
             : fmt::format(
                   "The DNS record of {} now points to {}, which does not lead to a balancer.",
-                  typed_domain(domain), shortened_list(state.addresses)),
+                  typed_domain(domain), shortened_list(*state.addresses)),
         fmt::format(
             "Restore the record, which pointed to {}, and check that the domain has not expired.",
             shortened_list(parse_stored_addresses(*before)))};
@@ -198,7 +219,7 @@ CheckResult DomainWatch::result() const {
     std::string error;
     for (const auto& [domain, state] : domains_) {
         if (const Problem found = problem(domain)) return {"dns", Verdict::Problem, found.cause};
-        if (error.empty()) error = state.error;
+        if (error.empty()) error = *state.error;
         if (!state.leads_here) unchecked.push_back(typed_domain(domain));
         for (const std::string& each : *state.unchecked)
             unchecked.push_back(fmt::format("{} at {}", typed_domain(domain), each));

@@ -4,10 +4,10 @@
 // with the request that precedes a certificate order, which passes through a CDN or a router.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "admin/reach/baseline.h"
@@ -32,20 +32,20 @@ struct VisitedAddresses {
 
 class DomainWatch {
   public:
-    /// A set that is empty for most domains.
-    using FewAddresses = service::Shared<std::set<std::string>>;
+    /// Most domains have an empty set, or the same one as many others.
+    using Addresses = service::Shared<std::set<std::string>>;
     struct State {
-        std::set<std::string> addresses{};
+        Addresses addresses{};
         Instant asked_at = Instant::min();
         bool is_resolved = false;  ///< The resolver has responded, perhaps without addresses.
         bool is_own = false;       ///< All addresses are this machine's.
         bool leads_here = false;
         bool needs_visit = false;
         int failures = 0;
-        std::string error{};  ///< Why the latest lookup has failed.
-        FewAddresses not_own{};
-        FewAddresses stray{};      ///< The domain leads here, but these of its addresses do not.
-        FewAddresses unchecked{};  ///< This machine may be unable to reach them.
+        service::Shared<std::string> error{};  ///< Why the latest lookup has failed.
+        Addresses not_own{};
+        Addresses stray{};      ///< The domain leads here, but these of its addresses do not.
+        Addresses unchecked{};  ///< This machine may be unable to reach them.
     };
 
     /// `baseline` must outlive this object.
@@ -65,20 +65,22 @@ class DomainWatch {
     void handle_visit(Instant now, const std::string& domain, std::optional<bool> leads_here,
                       const VisitedAddresses& facts = {});
 
-    [[nodiscard]] const State& state(const std::string& domain) const {
-        return domains_.at(domain);
-    }
+    [[nodiscard]] const State& state(const std::string& domain) const;
     [[nodiscard]] Problem problem(const std::string& domain) const;
     /// Returns true if a failure still has to be confirmed.
     [[nodiscard]] bool has_suspicion() const;
     [[nodiscard]] CheckResult result() const;
 
   private:
+    using Entry = std::pair<std::string, State>;
+
     [[nodiscard]] bool has_moved(const std::string& domain, const State& state) const;
     void judge_addresses(Instant now, State& state, const VisitedAddresses& facts);
 
     Baseline& baseline_;
-    std::map<std::string, State> domains_;
+    std::vector<Entry> domains_;  ///< Sorted by name.
+    Addresses latest_addresses_;
+    Addresses latest_not_own_;
 };
 
 /// Returns whether a visit has reached a balancer, or nothing if the visit proves neither.

@@ -93,7 +93,7 @@ std::map<std::string, ReachCall> ReachWatch::probe_calls(const std::set<std::str
     for (const Host& host : hosts_) {
         if (!host.is_probed) continue;
         for (const std::string& address :
-             domains_.state(service::sample_host_of(host.domain)).addresses) {
+             *domains_.state(service::sample_host_of(host.domain)).addresses) {
             std::set<std::string>& backends = probers[{address, public_port(host.port)}];
             for (const std::string& each : *host.backends) {
                 if (backends.size() < probing_backends_max) backends.insert(each);
@@ -139,7 +139,7 @@ bool ReachWatch::has_closed(const Port& port) const {
 Problem ReachWatch::firewall_problem(const DomainWatch::State& domain, const Port& port) const {
     if (!has_closed(port)) return {};
     const PortRules& rules = rules_.at(port);
-    if (rules.allows_private && std::ranges::all_of(domain.addresses, is_private_address))
+    if (rules.allows_private && std::ranges::all_of(*domain.addresses, is_private_address))
         return {};
     // A visit uses the HTTP port. If it succeeds although that is closed, a CDN has a tunnel to us.
     if (has_closed({http_port_, false}) && !domain.is_own &&
@@ -167,7 +167,7 @@ Barrier ReachWatch::barrier_of(const Host& host, const std::set<std::string>& ow
     Problem unreachable;
     bool is_reached = false;
     bool has_own_address = false;
-    for (const std::string& address : state.addresses) {
+    for (const std::string& address : *state.addresses) {
         has_own_address |= own.contains(address);
         const auto found = outcomes_.find({address, public_port(port)});
         if (found == outcomes_.end() || !host.is_probed) continue;

@@ -68,10 +68,11 @@ ForeignSiteWatch::DomainsOnPorts ForeignSiteWatch::domains_of(const service::Rou
     DomainsOnPorts domains;
     const auto add = [&domains](const service::Application& application) {
         for (const service::Domain& domain : application.domains)
-            domains.emplace(domain.text(), application.listen_port);
+            domains.emplace_back(domain.text(), application.listen_port);
     };
     std::ranges::for_each(table.routes, add, &service::Route::application);
     std::ranges::for_each(table.closed, add);
+    sort_and_deduplicate(domains);
     return domains;
 }
 
@@ -96,7 +97,7 @@ bool ForeignSiteWatch::admits(const service::RoutingTable& table) {
 std::vector<service::ForeignSite> ForeignSiteWatch::holders() const {
     std::vector<service::ForeignSite> sites = sites_;
     std::erase_if(sites, [this](const service::ForeignSite& site) {
-        return ours_.contains({site.domain, site.port});
+        return std::ranges::binary_search(ours_, std::pair(site.domain, site.port));
     });
     return sites;
 }

@@ -7,7 +7,6 @@
 
 #include <functional>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -46,7 +45,7 @@ class ForeignSiteWatch {
     }
 
   private:
-    using DomainsOnPorts = std::set<std::pair<std::string, std::uint16_t>>;
+    using DomainsOnPorts = std::vector<std::pair<std::string, std::uint16_t>>;  ///< Sorted.
     [[nodiscard]] static DomainsOnPorts domains_of(const service::RoutingTable& table);
     void begin_reading();
 

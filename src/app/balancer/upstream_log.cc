@@ -1,11 +1,14 @@
 #include "app/balancer/upstream_log.h"
 
+#include <algorithm>
+#include <functional>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
 #include "admin/judgement/site_problems.h"
+#include "base/sorted.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
@@ -33,6 +36,15 @@ bool is_logged_as_unwell(const service::UpstreamStatus& status) {
                                  status.condition.state != service::Availability::Unavailable);
 }
 
+std::size_t upstream_hash(const service::UpstreamStatus& status) {
+    return std::hash<std::string>{}(fmt::format("{}\n{}\n{}", status.application->name.text(),
+                                                status.member_name, status.endpoint.text()));
+}
+
+std::size_t condition_hash(const service::Condition& condition) {
+    return std::hash<std::string>{}(condition.reason) + static_cast<std::size_t>(condition.state);
+}
+
 }  // namespace
 
 UpstreamLog::UpstreamLog(boost::asio::io_context& loop, runtime::LineBudget& budget)
@@ -42,10 +54,10 @@ UpstreamLog::UpstreamLog(boost::asio::io_context& loop, runtime::LineBudget& bud
 void UpstreamLog::log_changes(const std::vector<service::UpstreamStatus>& statuses) {
     const Conditions before = std::exchange(unwell_, {});
     for (const service::UpstreamStatus& each : statuses) {
-        if (!is_logged_as_unwell(each)) continue;
-        unwell_.emplace(Key(each.application->name.text(), each.member_name, each.endpoint),
-                        each.condition);
+        if (is_logged_as_unwell(each))
+            unwell_.emplace_back(upstream_hash(each), condition_hash(each.condition));
     }
+    std::ranges::stable_sort(unwell_, {}, &Conditions::value_type::first);
     if (!before.empty() || !unwell_.empty()) log_conditions(before, statuses);
     log_failovers(statuses);
 }
@@ -79,11 +91,11 @@ void UpstreamLog::log_conditions(const Conditions& before,
     for (const service::UpstreamStatus& each : statuses) {
         const bool is_unwell = is_logged_as_unwell(each);
         if (!is_unwell && before.empty()) continue;
-        const auto known =
-            before.find(Key(each.application->name.text(), each.member_name, each.endpoint));
-        const bool was_unwell = known != before.end();
+        const auto* const known =
+            find_sorted(before, upstream_hash(each), &Conditions::value_type::first);
+        const bool was_unwell = known != nullptr;
         const bool is_news =
-            is_unwell ? !was_unwell || known->second != each.condition
+            is_unwell ? !was_unwell || known->second != condition_hash(each.condition)
                       : was_unwell && each.condition.state == service::Availability::Healthy;
         if (!is_news || ++told > logged_upstreams_max) continue;
         repeated_.report(runtime::now(), each.application->name.text() + "\n" + each.member_name,

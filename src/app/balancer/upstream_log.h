@@ -3,10 +3,9 @@
 // the balancer itself finds down are logged by UpstreamMonitorDriver.
 #pragma once
 
-#include <map>
 #include <set>
 #include <string>
-#include <tuple>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -26,9 +25,8 @@ class UpstreamLog {
     void log_changes(const std::vector<service::UpstreamStatus>& statuses);
 
   private:
-    /// Application, member, endpoint.
-    using Key = std::tuple<std::string, std::string, Endpoint>;
-    using Conditions = std::map<Key, service::Condition>;
+    /// Hashes of each upstream and its condition, sorted. A collision would only cost a log line.
+    using Conditions = std::vector<std::pair<std::size_t, std::size_t>>;
 
     void log_conditions(const Conditions& before,
                         const std::vector<service::UpstreamStatus>& statuses);

@@ -139,8 +139,8 @@ void ReachDriver::visit(const std::string& domain) {
                                     .domain = domain,
                                     .proof = random_proof(),
                                     .http_port = web.http_port,
-                                    .addresses = watch_.domains().state(domain).addresses};
-    const auto address = parse_ip(*watch_.domains().state(domain).addresses.begin());
+                                    .addresses = *watch_.domains().state(domain).addresses};
+    const auto address = parse_ip(*step.addresses.begin());
     const bool is_cdn =
         address && !web.trusted_proxies.empty() && is_allowed(*address, web.trusted_proxies);
     parts_.acme.add(

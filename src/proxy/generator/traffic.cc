@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <map>
 #include <numeric>
+
+#include "base/sorted.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -174,47 +177,62 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
 }
 
 void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::string>& names) {
-    auto before = std::exchange(sites_, {});
-    by_name_.clear();
+    const std::vector<Site> sites_before = std::exchange(sites_, {});
+    const std::vector<Backend> backends_before = std::exchange(backends_, {});
+    // Each path of an application has its own route, but they share a site.
+    std::map<NameOnPort, std::vector<std::size_t>> routes_by_site;
     for (std::size_t i = 0; i < routes.size(); ++i) {
         const service::Application& application = routes[i]->application;
-        const NameOnPort key{application.name.text(), application.listen_port};
-        Site& site = sites_[key];
-        site.folded_name = application.name.folded();
-        by_name_[names[i]] = &site;
-        const auto known = before.find(key);
-        // The meters are not moved, because each path of an application has its own route.
-        if (known != before.end()) site.all = known->second.all;
-        for (const service::Upstream& upstream : routes[i]->upstreams) {
-            const std::string endpoint = upstream.endpoint.text();
-            TrafficMeter& meter = site.backends[endpoint];
-            if (known == before.end()) continue;
-            const auto had = known->second.backends.find(endpoint);
-            if (had != known->second.backends.end()) meter = had->second;
+        routes_by_site[{application.name.text(), application.listen_port}].push_back(i);
+    }
+    sites_.reserve(routes_by_site.size());
+    names_.clear();
+    names_.reserve(routes.size());
+    for (const auto& [key, own_routes] : routes_by_site) {
+        const auto site = static_cast<std::uint32_t>(sites_.size());
+        const Site* const known = find_sorted(sites_before, key, &Site::key);
+        sites_.push_back({routes[own_routes.front()]->application.name, key.second,
+                          known == nullptr ? TrafficMeter() : known->all});
+        std::vector<Endpoint> endpoints;
+        for (const std::size_t i : own_routes) {
+            names_.push_back({names[i], site});
+            for (const service::Upstream& each : routes[i]->upstreams)
+                endpoints.push_back(each.endpoint);
+        }
+        sort_and_deduplicate(endpoints);
+        for (const Endpoint& endpoint : endpoints) {
+            backends_.push_back({{site, endpoint}});
+            if (known == nullptr) continue;
+            const SiteBackend earlier(known - sites_before.data(), endpoint);
+            if (const Backend* const had = find_sorted(backends_before, earlier, &Backend::key))
+                backends_.back().meter = had->meter;
         }
     }
+    std::ranges::sort(names_, {}, &ProxyName::name);
 }
 
 void TrafficCounts::add(Instant now, std::string_view name, const ServedRequests& served) {
-    const auto site = by_name_.find(name);
-    if (site != by_name_.end()) site->second->all.add(now, served);
+    if (const ProxyName* const found = find_sorted(names_, name, &ProxyName::text))
+        sites_[found->site].all.add(now, served);
 }
 
 void TrafficCounts::add(Instant now, std::string_view name, std::string_view endpoint,
                         const ServedRequests& served) {
-    const auto site = by_name_.find(name);
-    if (site == by_name_.end()) return;
-    const auto backend = site->second->backends.find(endpoint);
-    if (backend != site->second->backends.end()) backend->second.add(now, served);
+    const ProxyName* const found = find_sorted(names_, name, &ProxyName::text);
+    const Result<Endpoint> address = parse_endpoint(endpoint);
+    if (found == nullptr || !address) return;
+    if (Backend* const backend =
+            find_sorted(backends_, SiteBackend(found->site, *address), &Backend::key))
+        backend->meter.add(now, served);
 }
 
 void TrafficCounts::observe(Instant now, std::string_view name, std::string_view endpoint,
                             service::RequestOutcomes outcomes) const {
-    const auto site = by_name_.find(name);
-    if (!observer_ || site == by_name_.end()) return;
+    const ProxyName* const found = find_sorted(names_, name, &ProxyName::text);
+    if (!observer_ || found == nullptr) return;
     const Result<Endpoint> backend = parse_endpoint(endpoint);
     outcomes.is_sample = is_sample(now);
-    if (backend) observer_({site->second->folded_name, *backend}, outcomes);
+    if (backend) observer_({sites_[found->site].application.folded(), *backend}, outcomes);
 }
 
 bool TrafficCounts::is_sample(Instant now) const {
@@ -230,19 +248,21 @@ TrafficFigures TrafficCounts::figures_of(Instant now, const TrafficMeter& meter,
 
 std::optional<TrafficFigures> TrafficCounts::figures(Instant now, const std::string& application,
                                                      std::uint16_t listen_port) const {
-    const auto site = sites_.find({application, listen_port});
-    if (site == sites_.end()) return std::nullopt;
-    return figures_of(now, site->second.all, true);
+    const Site* const site = find_sorted(sites_, NameOnPort(application, listen_port), &Site::key);
+    if (site == nullptr) return std::nullopt;
+    return figures_of(now, site->all, true);
 }
 
 std::optional<TrafficFigures> TrafficCounts::figures(Instant now, const std::string& application,
                                                      std::uint16_t listen_port,
                                                      std::string_view endpoint) const {
-    const auto site = sites_.find({application, listen_port});
-    if (site == sites_.end()) return std::nullopt;
-    const auto backend = site->second.backends.find(endpoint);
-    if (backend == site->second.backends.end()) return std::nullopt;
-    return figures_of(now, backend->second, false);
+    const Site* const site = find_sorted(sites_, NameOnPort(application, listen_port), &Site::key);
+    const Result<Endpoint> address = parse_endpoint(endpoint);
+    if (site == nullptr || !address) return std::nullopt;
+    const Backend* const backend =
+        find_sorted(backends_, SiteBackend(site - sites_.data(), *address), &Backend::key);
+    if (backend == nullptr) return std::nullopt;
+    return figures_of(now, backend->meter, false);
 }
 
 }  // namespace scrimp::proxy

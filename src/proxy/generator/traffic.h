@@ -10,7 +10,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -115,12 +114,26 @@ class TrafficCounts {
                                                         std::string_view endpoint) const;
 
   private:
+    using NameOnPort = std::pair<std::string_view, std::uint16_t>;
     struct Site {
-        std::string folded_name;
-        TrafficMeter all;
-        std::map<std::string, TrafficMeter, std::less<>> backends;
+        service::Name application;
+        std::uint16_t listen_port = 0;
+        TrafficMeter all{};
+
+        [[nodiscard]] NameOnPort key() const { return {application.text(), listen_port}; }
     };
-    using NameOnPort = std::pair<std::string, std::uint16_t>;
+    /// A site is identified by its index in `sites_`.
+    using SiteBackend = std::pair<std::uint32_t, Endpoint>;
+    struct Backend {
+        SiteBackend key;
+        TrafficMeter meter{};
+    };
+    struct ProxyName {
+        std::string name;
+        std::uint32_t site = 0;
+
+        [[nodiscard]] std::string_view text() const { return name; }
+    };
 
     [[nodiscard]] TrafficFigures figures_of(Instant now, const TrafficMeter& meter,
                                             bool with_steps) const;
@@ -130,8 +143,10 @@ class TrafficCounts {
     Observer observer_;
     Instant began_;
     std::optional<Instant> sampled_{};
-    std::map<NameOnPort, Site> sites_;
-    std::map<std::string, Site*, std::less<>> by_name_;  ///< By the proxy's name.
+    // Sorted vectors need less than half of the memory of maps.
+    std::vector<Site> sites_;
+    std::vector<Backend> backends_;
+    std::vector<ProxyName> names_;
 };
 
 /// Reads what one kind of proxy tells of its requests.
