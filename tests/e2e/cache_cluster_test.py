@@ -7,6 +7,7 @@ import unittest
 
 from harness.case import WEB
 from harness.fleet import FAILED, PATIENCE, FleetCase, site
+from harness.node import scrimplb
 from harness.wait import wait_until
 
 
@@ -42,6 +43,30 @@ class CachedCluster(FleetCase):
         self.assertIn("scrimplb force-leave lb2", backend.must("purge", WEB, status=FAILED))
         backend.must("force-leave", "lb2")
         backend.must("purge", WEB)
+
+    def test_deploy_names_a_balancer_that_keeps_old_copies(self):
+        first, second = self.balancer(), self.balancer("lb2")
+        backend = self.serve(first, second)
+
+        def deploy():
+            return scrimplb("deploy", WEB, "--socket", backend.node.admin_socket, "--", "true",
+                            seconds=2 * PATIENCE)
+
+        quiet = deploy()
+        self.assertEqual((quiet.returncode, "warning" in quiet.stderr), (0, False), quiet.stderr)
+        wait_until(lambda: source_of(second) == "HIT", PATIENCE, "lb2 has a copy")
+        second.stop()
+        second.proxy.stop()
+        time.sleep(31)  # A drain waits this long for a balancer that has left.
+        warned = deploy()
+        self.assertEqual(warned.returncode, 0, warned.stderr)
+        self.assertIn("lb2 is offline and keeps its cached copies of web. When it is back, run "
+                      "`scrimplb purge web`.", warned.stderr)
+        second.start_proxy()
+        second.start()
+        self.wait_together()
+        backend.must("purge", "web")
+        self.assertEqual(source_of(second), "MISS")
 
     def test_a_standby_and_its_primary_do_not_share_their_copies(self):
         balancer = self.balancer(failback_delay="0s")

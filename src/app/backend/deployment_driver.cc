@@ -10,6 +10,7 @@
 #include "runtime/host/log.h"
 #include "runtime/host/socket_table.h"
 #include "service/queries/deployment_notice.h"
+#include "service/routing/site_caches.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -30,11 +31,12 @@ std::string application_of(const std::optional<std::string>& subject) {
 
 DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backend,
                                    BalancerReports& reports, const service::BalancerList& balancers,
-                                   runtime::PeerCalls& calls)
+                                   runtime::PeerCalls& calls, AbsentBalancers absent_balancers)
     : backend_(backend),
       reports_(reports),
       balancers_(balancers),
       calls_(calls),
+      absent_balancers_(std::move(absent_balancers)),
       timer_(loop, [this](Instant) { run_actions(); }) {}
 
 Result<void> DeploymentDriver::may_deploy(const std::string& application) const {
@@ -222,10 +224,30 @@ void DeploymentDriver::end_drain(const Run& run) {
     std::ranges::for_each(run.companions, resume);
 }
 
+/// A balancer begins a new cache epoch only if it has seen the drain.
+void DeploymentDriver::warn_of_old_copies(const Run& run,
+                                          const std::set<std::string>& deployed) const {
+    if (!absent_balancers_) return;
+    std::set<std::string> cached;
+    for (const service::Application& each : service::with_paths_apart(backend_.applications())) {
+        if (deployed.contains(each.name.text()) && service::is_cacheable(each))
+            cached.insert(each.name.text());
+    }
+    for (const admin::OfflineRow& balancer : absent_balancers_()) {
+        for (const std::string& application : cached) {
+            run.client.progress(fmt::format(
+                "warning: {0} is offline and keeps its cached copies of {1}. When it is back, run "
+                "`scrimplb purge {1}`.",
+                printable(balancer.name), application));
+        }
+    }
+}
+
 void DeploymentDriver::end_deployment(const Run& run, const service::DeploymentEnded& end) {
     service::DeploymentNotice notice{{application_of(run.application)}, end.is_success};
     for (const std::string& each : run.companions) notice.applications.insert(application_of(each));
     for (const std::string& each : notice.applications) backend_.end_restart(each);
+    if (end.is_success) warn_of_old_copies(run, notice.applications);
     (end.is_success ? runtime::log_info : runtime::log_warning)("deploy: " + end.sentence);
     for (const auto& [balancer, answers] : balancers_.all()) {
         if (answers) calls_.call(balancer, service::deployed_topic, struct_json(notice));

@@ -33,9 +33,12 @@ class DeploymentDriver {
         std::function<void(std::int64_t ticket)> run = nullptr;
     };
 
-    /// The arguments must outlive the driver.
+    using AbsentBalancers = std::function<std::vector<admin::OfflineRow>()>;
+
+    /// The references must outlive the driver.
     DeploymentDriver(boost::asio::io_context& loop, Backend& backend, BalancerReports& reports,
-                     const service::BalancerList& balancers, runtime::PeerCalls& calls);
+                     const service::BalancerList& balancers, runtime::PeerCalls& calls,
+                     AbsentBalancers absent_balancers = nullptr);
 
     /// `application` may be one entry of service::instance_names(), which `target` has selected.
     /// Without a timeout, each step has `drain-timeout`.
@@ -67,6 +70,7 @@ class DeploymentDriver {
     void begin_drain(std::int64_t ticket, const Run& run, const service::BeginDrain& drain);
     void end_drain(const Run& run);
     void end_deployment(const Run& run, const service::DeploymentEnded& end);
+    void warn_of_old_copies(const Run& run, const std::set<std::string>& deployed) const;
     [[nodiscard]] Result<void> may_deploy(const std::string& application) const;
     [[nodiscard]] std::string why_unhealthy(const std::optional<std::string>& application) const;
     /// The application's instances that have an address, named by that address.
@@ -81,6 +85,7 @@ class DeploymentDriver {
     BalancerReports& reports_;
     const service::BalancerList& balancers_;
     runtime::PeerCalls& calls_;
+    AbsentBalancers absent_balancers_;
     std::map<std::int64_t, Run> runs_;  ///< By ticket.
     runtime::DeadlineTimer timer_;
 };

@@ -231,8 +231,9 @@ void RunningNode::start_backend() {
         backend()->handle_event(event);
         serving_.refusals->handle_event(event);
     });
-    serving_.deployments = std::make_unique<DeploymentDriver>(loop_, *backend(), *serving_.refusals,
-                                                              peers_.balancers, peers_.calls);
+    serving_.deployments =
+        std::make_unique<DeploymentDriver>(loop_, *backend(), *serving_.refusals, peers_.balancers,
+                                           peers_.calls, [this] { return absent_balancers(); });
 }
 
 /// What this node remembers of other machines, and exchanges with them.
