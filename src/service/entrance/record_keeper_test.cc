@@ -138,13 +138,18 @@ TEST(RecordKeeper, a_planned_stop_waits_for_the_ttl_and_the_last_one_stays) {
     EXPECT_EQ(world.sets["A"], first_alone);
 }
 
-TEST(RecordKeeper, a_stop_just_after_a_start_waits_for_the_address_and_removes_the_record) {
-    World world(2, Writes::OnCondition);
+Balancer& stop_second_before_it_knows_its_address(World& world) {
     start_all(world);
     Balancer& second = world.balancers[1];
     second.knows_address = false;
     world.start(1);
     second.keeper.value().hand_over(world.now);
+    return second;
+}
+
+TEST(RecordKeeper, a_stop_just_after_a_start_waits_for_the_address_and_removes_the_record) {
+    World world(2, Writes::OnCondition);
+    Balancer& second = stop_second_before_it_knows_its_address(world);
     world.run_for(seconds{5});
     EXPECT_FALSE(second.handed_over);
     second.knows_address = true;
@@ -156,11 +161,7 @@ TEST(RecordKeeper, a_stop_just_after_a_start_waits_for_the_address_and_removes_t
 
 TEST(RecordKeeper, an_address_that_stays_unknown_delays_a_stop_by_30_s) {
     World world(2, Writes::OnCondition);
-    start_all(world);
-    Balancer& second = world.balancers[1];
-    second.knows_address = false;
-    world.start(1);
-    second.keeper.value().hand_over(world.now);
+    Balancer& second = stop_second_before_it_knows_its_address(world);
     world.run_for(seconds{29});
     EXPECT_FALSE(second.handed_over);
     world.run_for(seconds{2});
