@@ -224,7 +224,7 @@ void DeploymentDriver::end_drain(const Run& run) {
     std::ranges::for_each(run.companions, resume);
 }
 
-/// A balancer begins a new cache epoch only if it has seen the drain.
+/// A balancer empties its cache when it sees the drain, so one that is offline keeps its copies.
 void DeploymentDriver::warn_of_old_copies(const Run& run,
                                           const std::set<std::string>& deployed) const {
     if (!absent_balancers_) return;

@@ -150,7 +150,7 @@ void write_connection_lifetime(Text& text, const RenderOptions& options) {
     } else if (nginx_version(options) >= limits_lifetime_since) {
         // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
         // reload. That connection would keep the former guards and backends for an hour.
-        // The operator's shorter time is copied, because they may remove it later.
+        // A shorter time in the http block is copied, so that its removal cannot lift the limit.
         const auto shorter = nginx_http(options).short_lifetime;
         text.line(shorter ? fmt::format("keepalive_time {}ms;", shorter->count())
                           : fmt::format("keepalive_time {}m;", nginx_connection_lifetime.count()));

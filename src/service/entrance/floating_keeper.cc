@@ -11,7 +11,8 @@ namespace {
 constexpr Backoff move_pauses{std::chrono::minutes{1}, std::chrono::hours{1}};
 /// While the address is on its way to another balancer.
 constexpr Duration moving_probe_period = std::chrono::seconds{1};
-/// After this time, a balancer has probed the address and joined the other balancers.
+/// For this long after its start, a balancer may not know yet that it holds the address, or that
+/// another balancer could take it.
 constexpr Duration floating_start_longest = 2 * entrance_probe_longest;
 
 }  // namespace
