@@ -174,6 +174,12 @@ class Shared {
     [[nodiscard]] const Value* operator->() const { return &**this; }
     /// Whether the value differs from the default.
     [[nodiscard]] explicit operator bool() const { return said_ != nullptr; }
+    /// Returns a copy that `edit` has modified.
+    [[nodiscard]] Shared edited(const auto& edit) const {
+        Value value = **this;
+        edit(value);
+        return Shared(std::move(value));
+    }
     friend bool operator==(const Shared& a, const Shared& b) {
         return a.said_ == b.said_ || *a == *b;
     }

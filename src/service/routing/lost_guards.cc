@@ -28,10 +28,8 @@ std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable&
         weakened.insert(each.after);
     }
     for (Route& route : table.routes) {
-        if (!weakened.contains(&route)) continue;
-        Options options = *route.application.options;
-        refuse_everybody(options);
-        route.application.options = SharedOptions(std::move(options));
+        if (weakened.contains(&route))
+            route.application.options = route.application.options.edited(refuse_everybody);
     }
     return {sites.begin(), sites.end()};
 }

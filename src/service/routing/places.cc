@@ -101,14 +101,25 @@ std::set<std::uint16_t> plain_ports(const RoutingTable& table, std::uint16_t htt
 }
 
 Application place_of(const Application& application) {
+    return place_with(application, {.error_page = application.options->error_page,
+                                    .plain_http = application.options->plain_http});
+}
+
+Application place_with(const Application& application, Options options) {
+    options.paths = application.options->paths;
     return {.name = application.name,
             .listen_port = application.listen_port,
             .application_port = application.application_port,
             .protocol = application.protocol,
             .domains = application.domains,
-            .options = SharedOptions(Options{.paths = application.options->paths,
-                                             .error_page = application.options->error_page,
-                                             .plain_http = application.options->plain_http})};
+            .options = SharedOptions(std::move(options))};
+}
+
+Application with_paths(Application application, std::vector<std::string> paths) {
+    if (application.options->paths != paths)
+        application.options =
+            application.options.edited([&](Options& each) { each.paths = paths; });
+    return application;
 }
 
 std::vector<Application> closed_with(std::vector<Application> closed,

@@ -71,6 +71,9 @@ struct ClosedPlace {
 /// A copy of the application with only its name, ports, protocol, domains, paths, error page and
 /// `plain-http`.
 [[nodiscard]] Application place_of(const Application& application);
+/// Returns place_of() with the application's paths and these options.
+[[nodiscard]] Application place_with(const Application& application, Options options = {});
+[[nodiscard]] Application with_paths(Application application, std::vector<std::string> paths);
 
 /// The places in `table.closed` that have an error page or whose requests another route would
 /// answer, in table order. On `redirecting_port` the proxy redirects unknown requests to HTTPS, so

@@ -115,10 +115,8 @@ void keep_inner_paths(const Application& announced, Application& ruled) {
             return is_path_within(without_slash(path), without_slash(outer));
         });
     };
-    if (!std::ranges::all_of(paths_of(announced), is_within)) return;
-    Options options = *ruled.options;
-    options.paths = announced.options->paths;
-    ruled.options = SharedOptions(std::move(options));
+    if (std::ranges::all_of(paths_of(announced), is_within))
+        ruled = with_paths(ruled, announced.options->paths);
 }
 
 /// Resolves "." and "..", and removes repeated and final slashes. The root becomes empty.
@@ -152,11 +150,8 @@ void apply_rule(const RoutingPolicy& policy, const std::string& key, std::string
 }
 
 void apply_guard(const Options& rule, Application& application) {
-    Options options = *application.options;
-    const Options announced = options;
-    const Options* const both[] = {&rule, &announced};
-    merge_guards(options, both);
-    application.options = SharedOptions(std::move(options));
+    const Options* const both[] = {&rule, &*application.options};
+    application.options = application.options.edited([&](auto& each) { merge_guards(each, both); });
 }
 
 std::optional<std::string> hidden_visitor_refusal(const std::vector<Endpoint>& engine_addresses,

@@ -23,9 +23,6 @@ namespace scrimp::service {
 
 /// What one table is built from, beside the announcements.
 struct TableBuild {
-    TableBuild(const RoutingPolicy& policy, const SiteMemory& sites)
-        : builder(policy, [&sites](const SiteKey& site) { return sites.has_rule(site); }) {}
-
     RouteBuilder builder;
     RefusalList refusals{};
     /// These two own what the builder refers to, and no announcement has.

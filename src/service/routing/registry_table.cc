@@ -78,9 +78,7 @@ void close_conflicts(RoutingTable& table, const OptionChanges& changes) {
             if (each.name != site.name || port_key(each) != port_key(site)) continue;
             if (&each != &site && !is_path_within(without_slash(paths_of(each).front()), path))
                 continue;
-            Options options = *each.options;
-            refuse_everybody(options);
-            each.options = SharedOptions(std::move(options));
+            each.options = each.options.edited(refuse_everybody);
         }
     }
 }
@@ -119,7 +117,7 @@ void Registry::State::rebuild() {
         shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
     }
     slow.begin_table(latest);
-    TableBuild build(policy, sites);
+    TableBuild build{{policy, sites}};
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
     end_changes();

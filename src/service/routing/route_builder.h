@@ -7,9 +7,7 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -22,6 +20,7 @@
 #include "service/routing/policy.h"
 #include "service/routing/refusal.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_memory.h"
 #include "service/routing/upstream_history.h"
 
 namespace scrimp::service {
@@ -48,18 +47,14 @@ class RefusalList {
 
 class RouteBuilder {
   public:
-    /// Whether a guard is remembered for the site. Such a site is closed while it has no route.
-    using IsGuarded = std::function<bool(const SiteKey&)>;
-
-    /// `policy` must outlive the builder.
-    explicit RouteBuilder(const RoutingPolicy& policy, IsGuarded is_guarded = nullptr)
-        : policy_(policy), is_guarded_(std::move(is_guarded)) {}
-    /// Adds one application of one backend, which answers at `endpoint`. The application and the
-    /// name must outlive the builder.
-    void add(const Application& application, const std::string& member_name,
-             const Endpoint& endpoint, const Fitness& fitness);
-    /// Keeps the backends in reserve from getting requests. Call after the last add().
-    void apply(const Failovers& failovers);
+    /// One application of one backend.
+    struct Claim {
+        const Application* application;
+        const std::string* member_name;
+        Endpoint endpoint;
+        Fitness fitness;
+        bool only_guards = false;  ///< See Route::has_own_targets.
+    };
     /// Which places an application without a route may close. In any case it closes those that it
     /// guards and had before.
     enum class Say : std::uint8_t {
@@ -74,14 +69,26 @@ class RouteBuilder {
         bool guarded;
         Say say;
     };
+
+    /// The arguments must outlive the builder.
+    RouteBuilder(const RoutingPolicy& policy, const SiteMemory& sites)
+        : policy_(policy), sites_(sites) {}
+    /// Adds one application of one backend, which answers at `endpoint`. The application and the
+    /// name must outlive the builder.
+    void add(const Application& application, const std::string& member_name,
+             const Endpoint& endpoint, const Fitness& fitness) {
+        claims_.push_back({&application, &member_name, endpoint, fitness});
+    }
+    /// Keeps the backends in reserve from getting requests. Call after the last add().
+    void apply(const Failovers& failovers);
     /// Closes the application's places, except those that another application has.
     void add_unrouted(const Unrouted& unrouted) { unrouted_.push_back(unrouted); }
     /// Adds a remembered rule. It closes nothing.
     void add_gap_rule(const StandingGuard& rule) { gap_rules_.push_back(rule); }
     /// The application of this name wins ties for these places. `place` must outlive the builder.
     void prefer(const Application& place) { preferred_.push_back(&place); }
-    /// After build(): the applications that have lost a claim. They live as long as the builder.
-    [[nodiscard]] std::span<const Application* const> refused() const { return refused_; }
+    /// After build(): the applications that have lost a claim, with the guards of all backends.
+    [[nodiscard]] const std::deque<Application>& refused() const { return refused_; }
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
     /// table; `sheet` collects the refusals. `offline` is the input for SiteCaches::update().
@@ -89,66 +96,15 @@ class RouteBuilder {
                                      RefusalList& sheet);
 
   private:
-    class PlaceTable;
-    struct Claim {
-        const Application* application;
-        const std::string* member_name;
-        Endpoint endpoint;
-        Fitness fitness;
-        bool only_guards = false;  ///< See Route::has_own_targets.
-    };
-    /// All backends that announce an application alike.
-    struct Pool {
-        std::span<const Claim> claims;
-        std::size_t settled;     ///< Those neither starting nor draining.
-        const Route* incumbent;  ///< The current route of its first domain; null if there is none.
-        bool is_held;            ///< What is_held() returns.
-        bool is_preferred = false;
-    };
-    /// Places of one application that the same backends serve.
-    struct Share {
-        Application application;  ///< As the strongest pool announces it, with these places only.
-        std::span<const Claim> claims;  ///< Sorted by is_before().
-        std::vector<Claim> gathered;    ///< Holds `claims` if they are of several pools.
-        const Route* incumbent;         ///< As in Pool.
-    };
-
-    static bool is_settled(const Claim& claim);
-    static bool is_before(const Claim& a, const Claim& b);
-    static Share whole_share(const Pool& pool);
-    static void separate_own_targets(Share& share);
-    static void keep_closest_claims(Share& share);
-    static std::vector<Share> shares_of(const std::vector<const Pool*>& pools,
-                                        std::span<const Route> held);
-    static std::uint16_t port_of(const Share& share);
-    static void take_local_path(Application& routed, const Share& share);
-    static SharedOptions options_of(const Share& share);
     [[nodiscard]] StandingGuards standing_guards(const RoutingTable& held) const;
-    [[nodiscard]] std::optional<Pool> take_open_part(Pool& pool, const PlaceTable& allotment);
-    void add_loser(const Pool& pool);
-    [[nodiscard]] static std::string dispute(const Claim& claim,
-                                             std::span<const Claim* const> sides,
-                                             const std::vector<const StandingGuard*>& standing);
-    [[nodiscard]] bool guard(Application& routed, const Share& share,
-                             const StandingGuards& standing, RefusalList& sheet) const;
-    [[nodiscard]] std::vector<Pool> rank(std::span<const Route> held);
-    [[nodiscard]] std::vector<Application> places_left(const PlaceTable& allotment,
-                                                       const RoutingTable& held) const;
-    [[nodiscard]] static bool is_in_maintenance(const Share& share);
-    [[nodiscard]] Application closed_place(const Route& route, const Share& share) const;
-    static void fill(Route& route, const Share& share, OnAllUnhealthy on_all_unhealthy,
-                     RefusalList& sheet);
 
     const RoutingPolicy& policy_;
-    IsGuarded is_guarded_;
+    const SiteMemory& sites_;
     std::vector<Claim> claims_;
     std::vector<Unrouted> unrouted_;
     std::vector<StandingGuard> gap_rules_;
     std::vector<const Application*> preferred_;
-    std::vector<const Application*> refused_;
-    std::deque<Application> losers_;  ///< With the guards of their pools.
-    std::deque<Application> parts_;   ///< With some domains of their pools.
-    std::deque<std::vector<Claim>> claims_of_parts_;
+    std::deque<Application> refused_;
 };
 
 // Canary shares become weights, which every proxy supports. So generators need no code for

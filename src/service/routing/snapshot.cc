@@ -74,9 +74,8 @@ Json to_json(const SnapshotMember& member, Role role) {
 Json closed_to_json(const std::vector<Application>& closed) {
     Json entries = Json::array();
     std::size_t bytes = 0;
-    for (Application place : closed) {
-        place.options = SharedOptions(Options{.paths = place.options->paths});
-        Json entry = application_json(place);
+    for (const Application& place : closed) {
+        Json entry = application_json(place_with(place));
         bytes += json_text(entry).size();
         const bool full = bytes > remembered_closed_bytes_max;
         if (full || entries.size() == remembered_closed_max) break;

@@ -14,12 +14,6 @@ namespace {
 /// Each is compared with each of a peer's. Further ties stay as each balancer has decided them.
 constexpr std::size_t site_holders_max = 32;
 
-Application claim_of(const Application& application) {
-    Application place = place_of(application);
-    place.options = SharedOptions(Options{.paths = application.options->paths});
-    return place;
-}
-
 }  // namespace
 
 bool claims_overlap(const Application& a, const Application& b) {
@@ -36,20 +30,19 @@ bool claims_overlap(const Application& a, const Application& b) {
 }
 
 void Ties::update(std::int64_t now, std::span<const Route> routes,
-                  std::span<const Application* const> refused) {
+                  const std::deque<Application>& refused) {
     auto before = std::exchange(routed_since_, {});
     for (const auto& [place, since] : std::exchange(winners_, {})) {
         before.try_emplace({place.name, place.listen_port}, since);
     }
     std::set<SiteKey> contested;
-    std::set<std::uint32_t> contested_ports;
-    for (const Application* const each : refused) {
-        contested_ports.insert(port_key(*each));
-        for (const Domain& domain : each->domains) contested.insert(SiteKey::of(*each, domain, ""));
+    for (const Application& each : refused) {
+        for (const Domain& domain : each.domains) contested.insert(SiteKey::of(each, domain, ""));
     }
     const auto is_contested = [&](const Application& routed) {
-        if (!contested_ports.contains(port_key(routed))) return false;
-        return is_stream(routed.protocol) || contested.contains({port_key(routed)}) ||
+        const auto first = contested.lower_bound({port_key(routed)});
+        if (first == contested.end() || first->port != port_key(routed)) return false;
+        return is_stream(routed.protocol) || first->domain.empty() ||
                std::ranges::any_of(routed.domains, [&](const Domain& domain) {
                    return contested.contains(SiteKey::of(routed, domain, ""));
                });
@@ -60,7 +53,7 @@ void Ties::update(std::int64_t now, std::span<const Route> routes,
         const std::int64_t since = before.try_emplace(key, now).first->second;
         routed_since_.emplace_hint(routed_since_.end(), key, since);
         if (found.size() < site_holders_max && is_contested(route.application)) {
-            found.push_back({claim_of(route.application), since});
+            found.push_back({place_with(route.application), since});
         }
     }
     if (found != holders_) ++revision_;
@@ -96,7 +89,7 @@ std::vector<SiteHolder> read_holders(const Json& object) {
         if (holders.size() == site_holders_max) break;
         const auto place = parse_place(entry);
         const std::int64_t since = count_at(entry, "since");
-        if (place && since > 0) holders.push_back({claim_of(*place), since});
+        if (place && since > 0) holders.push_back({place_with(*place), since});
     }
     return holders;
 }

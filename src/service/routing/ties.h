@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <span>
 #include <utility>
@@ -25,7 +26,7 @@ class Ties {
   public:
     /// Call with each new table. `refused`: the applications that have lost a claim.
     void update(std::int64_t now, std::span<const Route> routes,
-                std::span<const Application* const> refused);
+                const std::deque<Application>& refused);
     /// Takes a peer's holders. Returns whether one of them wins against ours.
     bool merge(const std::vector<SiteHolder>& theirs);
 
