@@ -10,7 +10,6 @@
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/timer.h"
 #include "text/json_writer.h"
-#include "text/text_format.h"
 
 namespace scrimp::app {
 
@@ -34,7 +33,7 @@ OptionsDriver::OptionsDriver(Parts parts, std::span<const service::FileValue> kn
 
 void OptionsDriver::handle_files() {
     if (files_ == parts_.live.config().applications) return;
-    if (!before_edits_) before_edits_ = in_force();
+    if (!before_edits_) before_edits_ = effective_applications(files_, parts_.records.changes());
     files_ = parts_.live.config().applications;
     parts_.records.set_applications(files_);
     record();
@@ -43,8 +42,8 @@ void OptionsDriver::handle_files() {
 
 /// An announcement passes over all applications, so it is repeated only after a change.
 void OptionsDriver::announce_changes() {
-    const std::uint64_t revision = parts_.records.changes().revision();
-    if (std::exchange(announced_revision_, revision) != revision) parts_.announce();
+    const std::uint64_t hash = parts_.records.changes().changes_hash();
+    if (std::exchange(announced_hash_, hash) != hash) parts_.announce();
 }
 
 void OptionsDriver::record() {
@@ -55,12 +54,11 @@ void OptionsDriver::record() {
 void OptionsDriver::handle_request(const plan::OptionsRequest& request,
                                    const std::shared_ptr<runtime::HttpReply>& reply) {
     using enum plan::OptionsRequest::Action;
-    const service::OptionChanges& changes = parts_.records.changes();
+    const service::SiteMemory& changes = parts_.records.changes();
     if (request.action == Read) {
         return parts_.records.refresh(request.planned, [this, reply, &changes] {
-            reply->send({.body = json_text(struct_json(
-                                     plan::OptionsState{changes.all(), recorder_.values()})) +
-                                 "\n"});
+            const plan::OptionsState state{changes.records().changes, recorder_.values()};
+            reply->send({.body = json_text(struct_json(state)) + "\n"});
         });
     }
     const auto is_new = [&changes](const service::FileValue& each) {
@@ -78,12 +76,9 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
     if (request.action == Undo) recorder_.undo_command();
     if (request.action == Leave) {
         recorder_.forget_removed();
-        std::vector<service::OptionChange> cleared;
-        for (const auto& [option, found] : changes.in_force()) {
-            if (std::ranges::count(request.ended, option.site) > 0)
-                cleared.push_back(changes.clearing(option));
-        }
-        parts_.records.add_changes(cleared);
+        parts_.records.add_changes(changes.clearings([&](const service::OptionChange& each) {
+            return std::ranges::count(request.ended, each.site()) > 0;
+        }));
     }
     record();
     parts_.store();
@@ -91,16 +86,13 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
     reply->send({.body = "{}\n"});
 }
 
-std::vector<service::Application> OptionsDriver::in_force() const {
-    return service::effective_applications(files_, parts_.records.changes());
-}
-
 std::vector<std::string> OptionsDriver::take_access_changes() {
     const auto before = std::exchange(before_edits_, std::nullopt);
     if (!before) return {};
     const service::RoutingPolicy& policy = parts_.live.config().load_balancer_config.policy;
+    const auto after = effective_applications(files_, parts_.records.changes());
     return plan::reload_lines(plan::with_overrides(*before, policy),
-                              plan::with_overrides(in_force(), policy));
+                              plan::with_overrides(after, policy));
 }
 
 }  // namespace scrimp::app

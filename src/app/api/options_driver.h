@@ -40,13 +40,12 @@ class OptionsDriver {
     void announce_changes();
     void handle_request(const plan::OptionsRequest& request,
                         const std::shared_ptr<runtime::HttpReply>& reply);
-    [[nodiscard]] std::vector<service::Application> in_force() const;
 
     Parts parts_;
     service::ChangeRecorder recorder_;
     std::vector<service::Application> files_;
     std::optional<std::vector<service::Application>> before_edits_;
-    std::optional<std::uint64_t> announced_revision_;
+    std::optional<std::uint64_t> announced_hash_;
 };
 
 }  // namespace scrimp::app

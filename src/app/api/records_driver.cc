@@ -97,7 +97,7 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
     return [all] { return service::combined(*all); };
 }
 
-const service::OptionChanges& RecordsDriver::changes() const {
+const service::SiteMemory& RecordsDriver::changes() const {
     return sync_.changes(parts_.routes == nullptr ? nullptr : &parts_.routes->registry());
 }
 
@@ -124,8 +124,8 @@ void RecordsDriver::refresh(std::span<const service::SiteKey> planned, std::func
 }
 
 void RecordsDriver::notice_changes() {
-    const std::uint64_t revision = changes().revision();
-    if (std::exchange(changes_revision_, revision) != revision) changes_timer_.arm(runtime::now());
+    const std::uint64_t hash = changes().changes_hash();
+    if (std::exchange(changes_hash_, hash) != hash) changes_timer_.arm(runtime::now());
 }
 
 std::vector<Problem> RecordsDriver::differing_balancers() const {

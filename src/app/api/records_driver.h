@@ -51,7 +51,7 @@ class RecordsDriver {
     /// records.
     [[nodiscard]] service::DeliveryReader spread(const std::string& subject,
                                                  service::Delivery::State of_earlier);
-    [[nodiscard]] const service::OptionChanges& changes() const;
+    [[nodiscard]] const service::SiteMemory& changes() const;
     void add_changes(std::span<const service::OptionChange> changes);
     void set_applications(std::span<const service::Application> applications);
     /// Fetches from the other balancers, and calls `done` once each has responded or timed out.
@@ -92,7 +92,7 @@ class RecordsDriver {
     service::RecordsSync sync_;
     std::map<std::uint64_t, Sender> senders_;  ///< By the number of the fetch.
     std::vector<Refresh> refreshes_;
-    std::uint64_t changes_revision_ = 0;
+    std::uint64_t changes_hash_ = 0;
     std::function<void()> changes_listener_ = [] {};
     runtime::DeadlineTimer changes_timer_;
     runtime::DeadlineTimer timer_;

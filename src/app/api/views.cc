@@ -19,14 +19,15 @@
 #include "app/cluster/log_text.h"
 #include "app/config/sections.h"
 #include "app/tunnel/tunnel_driver.h"
-#include "plan/sites/shared_options.h"
 #include "proxy/engines.h"
 #include "runtime/host/own_container.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
+#include "service/routing/changed_applications.h"
 #include "service/routing/login_services.h"
+#include "service/routing/places.h"
 #include "service/routing/snapshot.h"
 #include "text/dates.h"
 #include "text/text_format.h"
@@ -362,8 +363,13 @@ std::vector<admin::OwnApplication> NodeViews::own_applications() const {
             std::ranges::lower_bound(checkups, names[i], {}, &service::CheckStatus::application);
         if (checkup == checkups.end() || checkup->application != names[i]) continue;
         service::Application in_force = applications[i];
-        if (sources_.records != nullptr)
-            in_force.options = plan::options_in_force(in_force, sources_.records->changes());
+        if (sources_.records != nullptr) {
+            for (const auto& part :
+                 effective_applications({in_force}, sources_.records->changes())) {
+                if (service::SiteKey::first_of(part) == service::SiteKey::first_of(in_force))
+                    in_force.options = with_paths(part, in_force.options->paths).options;
+            }
+        }
         rows.push_back(own_row(in_force, *checkup, sources_.backend->weights()));
     }
     return rows;

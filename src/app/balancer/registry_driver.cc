@@ -198,8 +198,8 @@ Result<std::string> RegistryDriver::release(const std::string& subject, bool is_
             if (monitor_.keeps_offline(member)) return Offline;
             return registry_.is_unconfirmed(member) ? Unconfirmed : Running;
         });
-    const auto is_guard_of_subject = [&subject](const auto& each) {
-        const service::OptionChange& change = each.second.change;
+    const auto is_guard_of_subject = [&subject](const service::OptionInForce* each) {
+        const service::OptionChange& change = each->change;
         return service::has_guard(change.value()) &&
                service::is_called(change.application, subject);
     };

@@ -39,16 +39,6 @@ bool check_option_keys(Fields& fields, const std::string& place, const Json& obj
     return all_known;
 }
 
-/// An application that needs nothing of a proxy but this protocol and these options.
-service::Application asking(service::Protocol protocol, const service::Options& options) {
-    return {.name = *service::Name::parse("any"),
-            .listen_port = 443,
-            .application_port = 443,
-            .protocol = protocol,
-            .domains = {},
-            .options = service::SharedOptions(options)};
-}
-
 std::optional<service::OptionsOverride> read_override(Fields& fields, const std::string& place,
                                                       Json& object, service::Protocol protocol,
                                                       service::UnsupportedOption lacks) {
@@ -57,16 +47,19 @@ std::optional<service::OptionsOverride> read_override(Fields& fields, const std:
         load_pages(object)
             .and_then([&object] { return service::spell_options(object); })
             .and_then([&object] { return service::parse_override(object); });
-    if (!wanted) {
-        fields.refuse_below(place, wanted.error().message);
-        return std::nullopt;
+    if (wanted && lacks != nullptr) {
+        // This application needs nothing of a proxy but the protocol and the options.
+        const service::Application any{.name = *service::Name::parse("any"),
+                                       .listen_port = 443,
+                                       .application_port = 443,
+                                       .protocol = protocol,
+                                       .domains = {},
+                                       .options = service::SharedOptions(wanted->said)};
+        if (const auto lack = lacks(any)) wanted = fail(*lack);
     }
-    if (lacks == nullptr) return *std::move(wanted);
-    if (const auto lack = lacks(asking(protocol, wanted->said))) {
-        fields.refuse_below(place, *lack);
-        return std::nullopt;
-    }
-    return *std::move(wanted);
+    if (wanted) return *std::move(wanted);
+    fields.refuse_below(place, wanted.error().message);
+    return std::nullopt;
 }
 
 std::optional<service::Protocol> read_spoken(Fields& fields, const std::string& place,

@@ -278,7 +278,7 @@ service::RoutingMemory RunningNode::routing_to_remember() const {
     service::RoutingMemory routing =
         balancer() ? balancer()->registry().memory() : service::RoutingMemory();
     if (!peers_.options) return routing;
-    if (!balancer()) routing.records.changes = peers_.records->changes().all();
+    if (!balancer()) routing.records = peers_.records->changes().records();
     routing.file_values = peers_.options->file_values();
     return routing;
 }

@@ -54,7 +54,7 @@ plan::Proposal proposal_for(std::span<const SiteChange> changes,
 }
 
 /// A long history could exceed the size of a request, and the balancers already have it.
-plan::Proposal without_known_history(plan::Proposal proposal, const service::OptionChanges& known) {
+plan::Proposal without_known_history(plan::Proposal proposal, const service::SiteMemory& known) {
     for (service::OptionChange& change : proposal.changes) {
         const service::OptionInForce* const current = known.find(change.option());
         if (current == nullptr) continue;

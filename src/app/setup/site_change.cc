@@ -78,9 +78,9 @@ Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
 }
 
 std::vector<std::string> dropped_guards(std::span<const SiteChange> changes,
-                                        const service::OptionChanges& known,
+                                        const service::SiteMemory& known,
                                         std::span<const service::OptionChange> recorded) {
-    service::OptionChanges planned = known;
+    service::SiteMemory planned = known;
     planned.merge(recorded);
     std::vector<std::string> dropped;
     for (const SiteChange& change : changes) {

@@ -35,7 +35,7 @@ struct SiteChange {
 /// The guards that the changes remove from their own files, as "basic-auth of vault.example". The
 /// option changes `known` apply before, and `recorded` too afterwards.
 [[nodiscard]] std::vector<std::string> dropped_guards(
-    std::span<const SiteChange> changes, const service::OptionChanges& known = {},
+    std::span<const SiteChange> changes, const service::SiteMemory& known = {},
     std::span<const service::OptionChange> recorded = {});
 
 }  // namespace scrimp::app

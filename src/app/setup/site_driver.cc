@@ -32,13 +32,13 @@ plan::ApplyPlan apply_plan_for(const SiteCommand& site, bool switches_target,
                          .timeout = command.timeout};
     if (command.dry_run) plan.mode = plan::ApplyMode::DryRun;
     if (command.print_only) plan.mode = plan::ApplyMode::Print;
-    const service::OptionChanges& known = site.machine.facts.changes;
+    const service::SiteMemory& known = site.machine.facts.changes;
     plan.records_changes = site.machine.recorded.has_value();
     plan.needs_each_backend =
         site.reviewed.command.set.empty() && site.reviewed.command.imposed.empty();
     plan.needs_each_backend |=
         !plan.records_changes || !plan::older_balancer_warnings(site.reviewed.evaluations).empty();
-    service::OptionChanges planned = known;
+    service::SiteMemory planned = known;
     planned.merge(site.reviewed.changes);
     for (const SiteChange& change : site.changes) {
         const auto before = service::effective_applications(change.before, known);

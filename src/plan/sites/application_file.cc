@@ -60,6 +60,14 @@ void ApplicationEntry::update(const OptionValues& changes) {
     for (const auto& [key, value] : changes) set_value(values, key, value);
 }
 
+void ApplicationEntry::set(const std::string& path, std::string_view key, const Json& value) {
+    if (path.empty()) return set_value(values, key, value);
+    auto own = std::ranges::find(paths, path, &PathEntry::path);
+    if (own == paths.end()) own = paths.insert(own, {path});
+    set_value(own->values, key, value);
+    if (own->values.empty()) paths.erase(own);
+}
+
 void ApplicationEntry::set_target(const Target& target) {
     namespace key = service::option_key;
     const auto* const folder = std::get_if<FolderTarget>(&target);

@@ -48,6 +48,8 @@ struct ApplicationEntry {
 
     /// Replaces the value of each key. Null removes the key.
     void update(const OptionValues& changes);
+    /// Replaces the value of the key at a path, or of the whole site if `path` is empty.
+    void set(const std::string& path, std::string_view key, const Json& value);
     /// Replaces the port, folder or socket. The host and the protocol only change if the target
     /// has them.
     void set_target(const Target& target);

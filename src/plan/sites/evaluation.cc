@@ -96,14 +96,14 @@ std::vector<Rejection> new_rejections(const service::Registry& before,
 /// A site that waits for an offline backend has not ended.
 std::set<service::SiteKey> ending_sites(const service::Registry& before,
                                         const service::Registry& after) {
-    if (before.changes().in_force().empty()) return {};
+    if (before.changes().changes_hash() == 0) return {};
     const service::RouteIndex earlier(before.table());
     const service::RouteIndex later(after.table());
     std::set<service::SiteKey> ended;
-    for (const auto& [option, found] : before.changes().in_force()) {
-        if (receiver_of_change(earlier, found.change) != nullptr &&
-            receiver_of_change(later, found.change) == nullptr)
-            ended.insert(option.site);
+    for (const service::OptionInForce* const each : before.changes().in_force()) {
+        if (receiver_of_change(earlier, each->change) != nullptr &&
+            receiver_of_change(later, each->change) == nullptr)
+            ended.insert(each->change.site());
     }
     for (const service::SiteRecord& each : after.vacant_sites())
         ended.erase(service::SiteKey::first_of(each.application));
@@ -186,7 +186,7 @@ Evaluation evaluate_alone(const service::RoutingPolicy& policy,
 }
 
 Evaluation evaluate_locally(std::vector<service::Application> applications,
-                            const Proposal& proposal, service::OptionChanges changes) {
+                            const Proposal& proposal, service::SiteMemory changes) {
     const auto announced = service::with_paths_apart(std::move(applications));
     const auto current = service::effective_applications(announced, changes);
     changes.merge(proposal.changes);

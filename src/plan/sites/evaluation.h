@@ -136,6 +136,6 @@ void visit_fields(StructFields& json, Evaluations& evaluations);
 /// and the balancers' own rules, and never has a rejection.
 [[nodiscard]] Evaluation evaluate_locally(std::vector<service::Application> applications,
                                           const Proposal& proposal,
-                                          service::OptionChanges changes = {});
+                                          service::SiteMemory changes = {});
 
 }  // namespace scrimp::plan

@@ -15,7 +15,7 @@
 #include "service/application/application.h"
 #include "service/files/application_reader.h"
 #include "service/input/site.h"
-#include "service/routing/option_changes.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::plan {
 
@@ -64,7 +64,7 @@ struct MachineFacts {
     /// By path: the files in `directory` of the candidates for the command's site.
     std::map<std::string, LocalFile> files{};
     NetworkFacts network{};
-    service::OptionChanges changes{};  ///< The cluster's changes, as far as the node knows them.
+    service::SiteMemory changes{};  ///< The cluster's changes, as far as the node knows them.
     service::FileAccess access{};
 
     /// Returns what the node would read from the file. The error begins with a key.

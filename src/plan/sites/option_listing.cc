@@ -76,7 +76,7 @@ std::string listed_values(const OptionValues& values, Origins origins,
 /// Replaces the entry's superseded values, and returns the origins by path.
 std::map<std::string, Origins> show_in_force(const service::Application& application,
                                              const std::string& domain,
-                                             const service::OptionChanges& changes,
+                                             const service::SiteMemory& changes,
                                              ApplicationEntry& entry) {
     std::map<std::string, Origins> origins;
     for (const PlacedChange& each : changes_of(application, domain, changes)) {

@@ -1,13 +1,12 @@
 #include "plan/sites/path_inheritance.h"
 
 #include <algorithm>
-#include <iterator>
+#include <map>
 
 #include <fmt/format.h>
 
 #include "service/application/options_json.h"
 #include "service/routing/places.h"
-#include "text/json_fields.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
@@ -29,22 +28,17 @@ const Json* find_header_member(const Json& headers, std::string_view name) {
     return nullptr;
 }
 
-/// Adds the inherited headers to a path's own.
-Json merged_with(Json own, const Json& inherited) {
-    for (const auto& [name, value] : inherited.items()) {
-        if (find_header_member(own, name) == nullptr) own[name] = value;
-    }
-    return own;
-}
-
-/// Removes the headers that a path has copied from `inherited`.
-Json without_copies(const Json& own, const Json& inherited) {
-    Json rest = Json::object();
+/// Returns a path's headers with those of `inherited` in place of its copies of `previous`.
+Json with_inherited(const Json& own, const Json& inherited, const Json& previous = {}) {
+    Json merged;
     for (const auto& [name, value] : own.items()) {
-        const Json* const original = find_header_member(inherited, name);
-        if (original == nullptr || *original != value) rest[name] = value;
+        const Json* const original = find_header_member(previous, name);
+        if (original == nullptr || *original != value) merged[name] = value;
     }
-    return rest;
+    for (const auto& [name, value] : inherited.items()) {
+        if (find_header_member(merged, name) == nullptr) merged[name] = value;
+    }
+    return merged;
 }
 
 std::string_view parent_of(std::string_view path) {
@@ -55,22 +49,20 @@ std::string_view parent_of(std::string_view path) {
 void update_inner_paths(ApplicationEntry& entry, const ApplicationEntry& before,
                         const std::string& domain, const std::string& path, const std::string& key,
                         std::vector<std::string>& notes) {
-    std::vector<PathEntry*> inner;
-    for (PathEntry& each : entry.paths) {
+    std::map<std::string, Json> inner;  // A path sorts before those within it.
+    for (const PathEntry& each : entry.paths) {
         if (each.path != path && service::is_path_within(each.path, path) &&
             each.values.contains(key))
-            inner.push_back(&each);
+            inner.emplace(each.path, value_of(each.values, key));
     }
-    std::ranges::sort(inner, {}, &PathEntry::path);  // A path comes before those within it.
-    for (PathEntry* const each : inner) {
-        Json own = value_of(each->values, key);
-        const Json& inherited = effective_value(entry, parent_of(each->path), key);
+    for (const auto& [name, own] : inner) {
+        const Json& inherited = effective_value(entry, parent_of(name), key);
         if (is_header_key(key)) {
-            own = without_copies(own, effective_value(before, parent_of(each->path), key));
-            own = merged_with(own, inherited);
-            set_value(each->values, key, own.empty() ? Json() : own);
+            entry.set(
+                name, key,
+                with_inherited(own, inherited, effective_value(before, parent_of(name), key)));
         } else if (own != inherited) {
-            notes.push_back(fmt::format("{}{} keeps its own {}", domain, each->path, key));
+            notes.push_back(fmt::format("{}{} keeps its own {}", domain, name, key));
         }
     }
 }
@@ -103,16 +95,15 @@ Result<void> set_option(ApplicationEntry& entry, const std::string& domain, cons
         entry.update({{key, *given}});
     } else {
         const Json& inherited = effective_value(before, parent_of(path), key);
-        auto own = std::ranges::find(entry.paths, path, &PathEntry::path);
-        if (own == entry.paths.end()) own = entry.paths.insert(own, {path});
-        if (given->is_null() && !own->values.contains(key) && !inherited.is_null()) {
+        const Json own = is_merged ? with_inherited(*given, inherited) : *given;
+        entry.set(path, key, own);
+        if (given->is_null() && !inherited.is_null() && entry == before) {
             return fail(fmt::format(
                 "{}{} inherits {} from its parent site. Unset it there, and set it for the "
                 "paths that need it",
                 domain, path, key));
         }
-        set_value(own->values, key, is_merged ? merged_with(*given, inherited) : *given);
-        if (is_merged && value_of(own->values, key) != *given)
+        if (own.size() > given->size())
             notes.push_back(fmt::format("{}{} also keeps the site's {}", domain, path, key));
     }
     update_inner_paths(entry, before, domain, path, key, notes);

@@ -55,14 +55,14 @@ std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const Mac
             value = value_of(facts.files.at(edit.path).contents.value_or(file).entries[0].values,
                              latest.key);
         }
-        for (ApplicationEntry& entry : file.entries) write_value(each, value, entry);
+        for (ApplicationEntry& entry : file.entries) entry.set(each.path, latest.key, value);
     }
     if (facts.read(file)) edit.contents = std::move(file);
     return kept;
 }
 
 service::OptionCommand serve_command(const service::Application& served,
-                                     const service::OptionChanges& changes,
+                                     const service::SiteMemory& changes,
                                      std::span<const service::OverruledOption> kept,
                                      bool is_for_all_backends) {
     std::vector<service::FileValue> values =

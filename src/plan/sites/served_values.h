@@ -19,7 +19,7 @@ namespace scrimp::plan {
 
 /// Returns what the node records for `served`. `kept` is the result of keep_revocations().
 [[nodiscard]] service::OptionCommand serve_command(const service::Application& served,
-                                                   const service::OptionChanges& changes,
+                                                   const service::SiteMemory& changes,
                                                    std::span<const service::OverruledOption> kept,
                                                    bool is_for_all_backends);
 

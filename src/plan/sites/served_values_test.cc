@@ -15,7 +15,7 @@ service::Application shop_allowing(std::vector<Network> networks) {
 
 TEST(ServeCommand, for_all_backends_includes_a_guard_unless_it_is_already_in_force) {
     const service::Application guarded = shop_allowing({*parse_network("10.0.0.0/8")});
-    service::OptionChanges changes;
+    service::SiteMemory changes;
     const auto records_allow = [&changes](const service::Application& served) {
         return std::ranges::any_of(
             serve_command(served, changes, {}, true).set,

@@ -187,11 +187,8 @@ class SetPlanner {
             if (path.empty() && service::is_at(local.application, local.application.listen_port,
                                                local.application.domains.front(), selection_.path))
                 continue;
-            const auto own = std::ranges::find(entry.paths, path, &PathEntry::path);
-            if (path.empty()) set_value(entry.values, key, nullptr);
-            if (own != entry.paths.end()) set_value(own->values, key, nullptr);
+            entry.set(path, key, nullptr);
         }
-        std::erase_if(entry.paths, [](const PathEntry& each) { return each.values.empty(); });
     }
 
     Result<void> change(const LocalApplication& local) {

@@ -7,7 +7,6 @@
 
 #include <fmt/format.h>
 
-#include "base/strings.h"
 #include "problems/site_kinds.h"
 #include "service/application/local.h"
 #include "service/application/options_json.h"
@@ -23,13 +22,10 @@ namespace {
 
 constexpr std::size_t option_problems_max = 10;
 
-std::string changed_site(const service::OptionChange& change) {
-    return service::site_text(change.application, change.application.domains.front().text(),
-                              change.option().site.path);
-}
-
 Problem conflict_problem(const service::OptionInForce& option) {
-    const std::string site = changed_site(option.change);
+    const service::Application& place = option.change.application;
+    const std::string site =
+        service::site_text(place, place.domains[0].text(), option.change.site().path);
     return {&problems::option_conflict, site,
             fmt::format("The option {} of {} was changed concurrently on {}{}.", option.change.key,
                         site, shortened_list(option.conflicting),
@@ -59,40 +55,22 @@ void visit_fields(StructFields& json, OptionsState& state) {
 
 std::vector<PlacedChange> changes_of(const service::Application& application,
                                      const std::string& domain,
-                                     const service::OptionChanges& changes) {
+                                     const service::SiteMemory& changes) {
     std::vector<PlacedChange> placed;
     const service::Domain host =
         service::Domain::parse(domain).value_or(application.domains.front());
-    for (const auto& [option, found] :
-         changes.on_host(service::SiteKey::of(application, host, ""))) {
-        if (service::is_at(application, application.listen_port, host, option.site.path)) {
-            if (!found.change.is_inner || !found.change.is_unset()) placed.push_back({"", &found});
-        } else if (found.change.is_inner && service::is_at(application, application.listen_port,
-                                                           host, found.change.within)) {
-            placed.push_back({option.site.path, &found});
+    const auto has_path = [&](std::string_view path) {
+        return service::is_at(application, application.listen_port, host, path);
+    };
+    for (const auto* const found : changes.in_force(service::SiteKey::of(application, host, ""))) {
+        const service::OptionChange& change = found->change;
+        if (has_path(change.site().path)) {
+            if (!change.is_inner || !change.is_unset()) placed.push_back({"", found});
+        } else if (change.is_inner && has_path(change.within)) {
+            placed.push_back({change.site().path, found});
         }
     }
     return placed;
-}
-
-service::SharedOptions options_in_force(const service::Application& application,
-                                        const service::OptionChanges& changes) {
-    service::Options options = *application.options;
-    for (const auto& [path, found] :
-         changes_of(application, application.domains.front().text(), changes)) {
-        if (path.empty())
-            service::copy_option(found->change.key, found->change.applied_to(options), options);
-    }
-    return service::SharedOptions(std::move(options));
-}
-
-void write_value(const PlacedChange& change, const Json& value, ApplicationEntry& entry) {
-    const std::string& key = change.in_force->change.key;
-    if (change.path.empty()) return set_value(entry.values, key, value);
-    auto own = std::ranges::find(entry.paths, change.path, &PathEntry::path);
-    if (own == entry.paths.end()) own = entry.paths.insert(own, {change.path});
-    set_value(own->values, key, value);
-    if (own->values.empty()) entry.paths.erase(own);
 }
 
 bool write_in_force(const service::Application& application, const PlacedChange& change,
@@ -105,7 +83,7 @@ bool write_in_force(const service::Application& application, const PlacedChange&
     Json value = value_at(service::options_object(in_force), latest.key);
     if (!value.is_null() && std::ranges::count(service::file_keys(), latest.key) > 0)
         value = "a file on " + latest.machine;
-    write_value(change, value, entry);
+    entry.set(change.path, latest.key, value);
     return true;
 }
 
@@ -128,7 +106,7 @@ ApplicationEntry announced_entry(const service::Application& application) {
 std::vector<service::FileValue> shared_values(const service::Application& before,
                                               const service::Application& after,
                                               const std::string& path, const std::string& key,
-                                              const service::OptionChanges& changes) {
+                                              const service::SiteMemory& changes) {
     std::set<std::pair<std::string, std::string>> places{{path, key}};
     if (key == file_key::path_options) {
         for (const auto* const application : {&before, &after}) {
@@ -154,18 +132,18 @@ std::vector<service::FileValue> shared_values(const service::Application& before
 }
 
 std::vector<Problem> option_problems(const std::vector<service::Application>& files,
-                                     const service::OptionChanges& changes, bool is_balancer) {
-    if (changes.in_force().empty()) return {};
+                                     const service::SiteMemory& changes, bool is_balancer) {
+    if (changes.changes_hash() == 0) return {};
     std::map<service::SiteKey, const service::Application*> hosts;
     for (const service::Application& each : files) {
         for (const service::SiteKey& site : service::SiteKey::all_of(each))
             hosts.emplace(site.host(), &each);
     }
     std::vector<Problem> found;
-    for (const auto& [option, in_force] : changes.in_force()) {
-        if (!in_force.conflicting.empty() && (is_balancer || hosts.contains(option.site.host()))) {
-            found.push_back(conflict_problem(in_force));
-        }
+    for (const service::OptionInForce* const each : changes.in_force()) {
+        if (!each->conflicting.empty() &&
+            (is_balancer || hosts.contains(each->change.site().host())))
+            found.push_back(conflict_problem(*each));
     }
     const auto changed = service::apply_changes(service::with_paths_apart(files), changes)
                              .value_or(service::ChangedApplications());

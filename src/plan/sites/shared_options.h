@@ -2,13 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "plan/sites/application_file.h"
 #include "problems/problem.h"
-#include "service/routing/change_records.h"
+#include "service/routing/site_records.h"
 
 namespace scrimp::plan {
 
@@ -37,14 +36,7 @@ struct PlacedChange {
 };
 [[nodiscard]] std::vector<PlacedChange> changes_of(const service::Application& application,
                                                    const std::string& domain,
-                                                   const service::OptionChanges& changes);
-
-/// Returns the options of the whole site on its first domain.
-[[nodiscard]] service::SharedOptions options_in_force(const service::Application& application,
-                                                      const service::OptionChanges& changes);
-
-/// Gives the change's option this value in the entry. Null removes it.
-void write_value(const PlacedChange& change, const Json& value, ApplicationEntry& entry);
+                                                   const service::SiteMemory& changes);
 
 /// Gives the application's entry the value in force, and returns false if it already has that
 /// value. If the option names a file, the value is only a label.
@@ -61,12 +53,12 @@ bool write_in_force(const service::Application& application, const PlacedChange&
                                                             const service::Application& after,
                                                             const std::string& path,
                                                             const std::string& key,
-                                                            const service::OptionChanges& changes);
+                                                            const service::SiteMemory& changes);
 
 /// Returns the conflicts, and the values in this machine's files that are superseded. A balancer
 /// reports the conflicts of all sites.
 [[nodiscard]] std::vector<Problem> option_problems(const std::vector<service::Application>& files,
-                                                   const service::OptionChanges& changes,
+                                                   const service::SiteMemory& changes,
                                                    bool is_balancer);
 
 }  // namespace scrimp::plan

@@ -43,13 +43,13 @@ struct AnnouncedBackend {
 
     /// The announcement with the cluster's option changes, or null if they do not affect it.
     std::shared_ptr<const Announcement> changed;
-    std::uint64_t changes_revision = 0;  ///< The revision of the changes that were last applied.
+    std::uint64_t changes_hash = 0;  ///< Identifies the changes that were last applied.
 
     /// Replaces the list, which must receive the option changes again.
     void set_list(ListPointer next) {
         list = std::move(next);
         changed.reset();
-        changes_revision = 0;
+        changes_hash = 0;
     }
     /// Where the application's requests go.
     [[nodiscard]] Endpoint endpoint_of(const Application& application) const;

@@ -70,15 +70,13 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
     if (!has_requests(application) || !own.client_ca.empty()) {
         return fail(
             "per-path options cannot be used with tcp, udp, tls-passthrough or client-ca; set the "
-            "option for "
-            "the whole site");
+            "option for the whole site");
     }
     // Older balancers would strip the entry's path. Only its own balancer serves a folder.
     if (own.strip_prefix == true && own.folder.empty()) {
         return fail(
             "per-path options cannot be used with strip-prefix, unless the site serves a folder; "
-            "set the option for the "
-            "whole site");
+            "set the option for the whole site");
     }
     if (!entries.is_array()) entries = Json::array({entries});
     if (entries.size() > paths_max)

@@ -28,7 +28,7 @@ class ChangeCluster {
               sync(now, name, balancers, members),
               recorder(std::move(restored)),
               registry(is_balancer ? std::make_unique<Registry>() : nullptr) {}
-        [[nodiscard]] const OptionChanges& changes() const { return sync.changes(registry.get()); }
+        [[nodiscard]] const SiteMemory& changes() const { return sync.changes(registry.get()); }
 
         BalancerList balancers;
         std::set<std::string> members;
@@ -37,7 +37,7 @@ class ChangeCluster {
         std::unique_ptr<Registry> registry;
         std::map<std::string, std::shared_ptr<const swim::Profile>> heard;
         std::map<std::string, Commands> known_at_join;
-        std::uint64_t announced_revision = 0;
+        std::uint64_t announced_hash = 0;
     };
 
     struct Host {
@@ -76,7 +76,7 @@ class ChangeCluster {
         const std::shared_ptr<Process> process = std::exchange(host.process, nullptr);
         if (!process) return;
         RoutingMemory memory = process->registry ? process->registry->memory() : RoutingMemory();
-        memory.records.changes = process->changes().all();
+        memory.records.changes = process->changes().records().changes;
         memory.file_values = process->recorder.values();
         host.disk = render_snapshot({}, memory);
     }
@@ -86,7 +86,7 @@ class ChangeCluster {
         process.sync.add_changes(
             now_, process.recorder.record(clock_of(host), host.files, process.changes()),
             process.registry.get());
-        process.announced_revision = process.changes().revision();
+        process.announced_hash = process.changes().changes_hash();
         const EncodedMetadata encoded =
             encode_metadata(
                 host.is_balancer ? Role::LoadBalancer : Role::Backend, with_paths_apart(host.files),
@@ -163,7 +163,7 @@ class ChangeCluster {
             process.registry->handle_deadline(now_);
             process.sync.handle_revision(now_, process.registry->records_revision());
         }
-        if (process.announced_revision != process.changes().revision()) load_files(host);
+        if (process.announced_hash != process.changes().changes_hash()) load_files(host);
         process.sync.handle_deadline(now_);
         while (const auto action = process.sync.poll_action()) {
             if (const auto* const asked = std::get_if<FetchRecords>(&*action)) fetch(host, *asked);
@@ -193,7 +193,7 @@ class ChangeCluster {
                 if (!arrives) return;
                 host.known.insert(told.begin(), told.end());
                 process->known_at_join.erase(asked.member);
-                if (process->announced_revision != process->changes().revision()) load_files(host);
+                if (process->announced_hash != process->changes().changes_hash()) load_files(host);
             });
     }
 

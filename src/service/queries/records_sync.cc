@@ -6,7 +6,6 @@
 #include "base/strings.h"
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
-#include "service/routing/change_records.h"
 #include "service/routing/registry.h"
 #include "service/routing/site_records.h"
 #include "text/json_fields.h"
@@ -171,7 +170,7 @@ void RecordsSync::take_changes(Instant now, const FetchRecords& fetch, const Jso
         registry->handle_changes(now, member, is_current ? fetch.digest : "", std::move(changes));
     } else if (balancers_.answers(member)) {
         std::erase_if(changes, [hosts = followed_hosts()](const OptionChange& each) {
-            return !hosts.contains(each.option().site.host());
+            return !hosts.contains(each.site().host());
         });
         for (OptionChange& each : changes) each.relays = {member};
         backend_changes_.merge(changes);
@@ -289,8 +288,8 @@ std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
 std::set<SiteKey> RecordsSync::followed_hosts() const {
     std::set<SiteKey> hosts = hosts_;
     hosts.insert(planned_hosts_.begin(), planned_hosts_.end());
-    for (const auto& [option, found] : backend_changes_.in_force())
-        hosts.insert(option.site.host());
+    for (const OptionInForce* const each : backend_changes_.in_force())
+        hosts.insert(each->change.site().host());
     return hosts;
 }
 
@@ -298,7 +297,7 @@ Json RecordsSync::request() const {
     return struct_json(RequestedHosts{followed_hosts()});
 }
 
-const OptionChanges& RecordsSync::changes(const Registry* registry) const {
+const SiteMemory& RecordsSync::changes(const Registry* registry) const {
     return registry == nullptr ? backend_changes_ : registry->changes();
 }
 
@@ -332,7 +331,7 @@ void RecordsSync::write_requested_changes(Json& body, const std::string& member,
         changes = registry->changes_for(
             member, read_struct<RequestedHosts>(request).value_or(RequestedHosts()).hosts);
     } else if (balancers_.answers(member)) {
-        changes = backend_changes_.all();
+        changes = backend_changes_.records().changes;
     }
     if (!changes) return;
     for (OptionChange& each : *changes) {

@@ -26,7 +26,7 @@
 #include "service/queries/decisions.h"
 #include "service/queries/delivery.h"
 #include "service/routing/balancer_guards.h"
-#include "service/routing/option_changes.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -118,7 +118,7 @@ class RecordsSync {
     /// Returns the body of a fetch.
     [[nodiscard]] Json request() const;
     /// Returns the option changes that this node knows. `registry` is null on a backend.
-    [[nodiscard]] const OptionChanges& changes(const Registry* registry) const;
+    [[nodiscard]] const SiteMemory& changes(const Registry* registry) const;
     /// Returns the guards in the settings of the other living balancers that report them.
     [[nodiscard]] const auto& peer_guards() const { return peer_guards_; }
     [[nodiscard]] const Decisions& decisions() const { return decisions_; }
@@ -150,7 +150,7 @@ class RecordsSync {
     const BalancerList& balancers_;
     const std::set<std::string>& members_;
     Decisions decisions_;
-    OptionChanges backend_changes_;  ///< A balancer keeps its changes in its registry instead.
+    SiteMemory backend_changes_;  ///< A balancer keeps its changes in its registry instead.
     std::set<SiteKey> hosts_;
     std::set<SiteKey> planned_hosts_;
     std::map<std::string, ChangeSource> sources_;

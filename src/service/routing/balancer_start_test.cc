@@ -128,7 +128,7 @@ TEST(LostGuards, close_a_weaker_site_unless_set_has_changed_it_since) {
         {"192.168.0.0/16", start_time, false}};
     for (const auto& [network, set_at, is_closed] : rows) {
         RoutingTable table = table_allowing(network);
-        OptionChanges changes;
+        SiteMemory changes;
         if (set_at != 0) {
             changes.merge(std::vector<OptionChange>{{.application = vault_allowing(network),
                                                      .key = "allow",

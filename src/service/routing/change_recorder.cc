@@ -11,7 +11,6 @@
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
 #include "service/routing/places.h"
-#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 namespace {
@@ -21,10 +20,10 @@ constexpr std::size_t absent_sites_max = 1000;
 constexpr std::size_t writer_chars_max = 16;
 
 Options value_in_file(const Application& application, const FileOption& place) {
-    if (!place.is_inner) return only_option(place.option.key, *application.options);
+    const auto& [site, key] = place.option;
+    if (!place.is_inner) return only_option(key, *application.options);
     for (const Options& entry : *application.path_entries) {
-        if (entry.paths.front() == place.option.site.path)
-            return only_option(place.option.key, entry);
+        if (entry.paths.front() == site.path) return only_option(key, entry);
     }
     return {};
 }
@@ -41,10 +40,8 @@ void add_set_places(const Application& application, const SiteKey& site,
                     std::set<FileOption>& places) {
     const auto add = [&](const Options& options, const std::string& path) {
         for (const std::string_view key : said_keys(options)) {
-            if (is_shared_key(key)) {
-                places.insert(
-                    {{{site.port, site.domain, path}, std::string(key)}, path != site.path});
-            }
+            if (!is_shared_key(key)) continue;
+            places.insert({{{site.port, site.domain, path}, std::string(key)}, path != site.path});
         }
     };
     add(*application.options, site.path);
@@ -56,8 +53,9 @@ void add_set_places(const Application& application, const SiteKey& site,
 /// Without an earlier change, the balancer merges the backends' files. That already applies a new
 /// guard at once, and a relaxed one when all files agree.
 bool needs_first_change(const OptionChange& change, const ValueDigests& before,
-                        const OptionChanges& changes) {
-    if (!is_access_key(change.key)) return changes.has_spare_room();
+                        const SiteMemory& memory) {
+    // Ordinary options use only half of the space, which leaves room for guards and for `set`.
+    if (!is_access_key(change.key)) return memory.changes_bytes() < option_changes_bytes_max / 2;
     const ValueDigests after = digests_of(change.alone());
     if (!locked_out(change.key, before, after).empty()) return true;
     return has_guard(change.value()) && before != digests_of({}) &&
@@ -65,8 +63,8 @@ bool needs_first_change(const OptionChange& change, const ValueDigests& before,
 }
 
 void move_to_domain(OptionChange& change, const std::string& domain) {
-    change.application.domains = {
-        Domain::parse(domain).value_or(change.application.domains.front())};
+    std::vector<Domain>& domains = change.application.domains;
+    domains = {Domain::parse(domain).value_or(domains.front())};
 }
 
 /// Each backend makes the same copy, so one that follows later cannot undo a newer change.
@@ -88,14 +86,14 @@ OptionChange copy_for_domain(OptionChange change, const std::string& domain) {
 /// One call of record().
 struct ChangeRecorder::Load {
     std::int64_t unix_now;
-    OptionChanges changes;  ///< They include `recorded`.
+    SiteMemory memory;  ///< It includes `recorded`.
     std::map<SiteKey, std::vector<const Application*>> instances{};
     std::map<SiteKey, std::set<FileOption>> named_places{};  ///< By the site that they belong to.
     std::set<FileValue> served{};  ///< Those of OptionCommand::served that the files now have.
     std::vector<OptionChange> recorded{};
 
     void add(OptionChange change) {
-        changes.merge({&change, 1});
+        memory.merge({&change, 1});
         recorded.push_back(std::move(change));
     }
 
@@ -176,8 +174,8 @@ void ChangeRecorder::forget_removed() {
 
 std::vector<OptionChange> ChangeRecorder::record(std::int64_t unix_now,
                                                  std::span<const Application> files,
-                                                 OptionChanges changes) {
-    Load load{unix_now, std::move(changes)};
+                                                 SiteMemory memory) {
+    Load load{unix_now, std::move(memory)};
     for (const Application& each : files) {
         // A container that is not running may be listed without its options.
         if (uses_port(*each.options) && each.application_port == discard_port) continue;
@@ -189,9 +187,7 @@ std::vector<OptionChange> ChangeRecorder::record(std::int64_t unix_now,
         if (previous.is_restoring) previous.digests ? load.name_place(place) : revert(load, place);
     }
     for (OptionChange& each : std::exchange(command_.imposed, {})) {
-        const OptionInForce* const current = load.changes.find(each.option());
-        previous_[{each.option(), each.is_inner}] = {
-            std::nullopt, current == nullptr ? std::nullopt : std::optional(*current)};
+        previous_[{each.option(), each.is_inner}] = {std::nullopt, load.memory.at(each.option())};
         each.source = ChangeSource::Set;
         offer(load, std::move(each), nullptr);
     }
@@ -238,14 +234,15 @@ void ChangeRecorder::follow_domains(Load& load) {
             moved.option.site.domain = site.domain;
             known.values.emplace(std::move(moved), digests);
         }
-        const auto on_host = load.changes.on_host(former);
-        for (const auto& [option, found] : OptionChanges::InForce(on_host.begin(), on_host.end())) {
-            const OptionChange& change = found.change;
-            if ((change.is_inner ? change.within : option.site.path) != site.path) continue;
-            OptionChange copy = copy_for_domain(change, site.domain);
-            const OptionInForce* const own = load.changes.find(copy.option());
+        std::vector<OptionChange> copies;
+        for (const OptionInForce* const each : load.memory.in_force(former)) {
+            if (each->change.owner() == former)
+                copies.push_back(copy_for_domain(each->change, site.domain));
+        }
+        for (OptionChange& copy : copies) {
+            const OptionInForce* const own = load.memory.find(copy.option());
             if (own != nullptr && !copy.history.replacer_of(own->change.alone())) continue;
-            if (own != nullptr || load.changes.includes(copy)) {
+            if (own != nullptr || load.memory.at(copy.option()).includes(copy)) {
                 commit(load, std::move(copy));
             } else {
                 load.add(std::move(copy));
@@ -292,9 +289,7 @@ void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
         // A machine that is new or returns without its state may repeat any old value.
         if (source == ChangeSource::File && (!before || (!is_complete && value == Options())))
             continue;
-        const OptionInForce* const current = load.changes.find(place.option);
-        previous_[place] = {before.value_or(digests_of({})),
-                            current == nullptr ? std::nullopt : std::optional(*current)};
+        previous_[place] = {before.value_or(digests_of({})), load.memory.at(place.option)};
         OptionChange change = change_from_file(application, place);
         change.source = source;
         offer(load, std::move(change), before ? &*before : nullptr);
@@ -303,10 +298,10 @@ void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
 
 /// Records the change, unless it is stale or has no effect.
 void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* before) {
-    const OptionInForce* const current = load.changes.find(change.option());
+    const OptionInForce* const current = load.memory.find(change.option());
     const bool is_set = change.source == ChangeSource::Set;
     if (!is_set && current == nullptr &&
-        (before == nullptr || !needs_first_change(change, *before, load.changes)))
+        (before == nullptr || !needs_first_change(change, *before, load.memory)))
         return;
     change.history =
         current == nullptr ? OptionHistory{.is_complete = true} : current->change.history;
@@ -355,19 +350,21 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
 }
 
 void ChangeRecorder::revert(Load& load, const FileOption& place) {
-    std::optional<OptionInForce> before = previous_.extract(place).mapped().in_force;
-    const OptionInForce* const current = load.changes.find(place.option);
+    const ChangeRegister earlier = previous_.extract(place).mapped().changes;
+    const OptionInForce* const before = earlier.in_force();
+    const OptionInForce* const current = load.memory.find(place.option);
     // A change that another machine has made in the meantime stays in force.
     if (current == nullptr || current->change.writer != writer_ || !current->conflicting.empty())
         return;
-    if (!before) return commit(load, load.changes.clearing(place.option));
+    if (before == nullptr) return commit(load, load.memory.at(place.option).clearing());
     if (before->rejects_everybody || before->change.version == current->change.version) return;
-    before->change.is_all_new = false;
-    commit(load, std::move(before->change));
+    OptionChange restored = before->change;
+    restored.is_all_new = false;
+    commit(load, std::move(restored));
 }
 
 void ChangeRecorder::commit(Load& load, OptionChange change) {
-    load.changes.supersede(change);
+    change.replaces = load.memory.at(change.option()).versions();
     change.relays.clear();
     change.writer = writer_;
     change.version = version_ = std::max(version_ + 1, load.unix_now * versions_per_second);

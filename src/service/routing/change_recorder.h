@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/option_changes.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -65,10 +65,10 @@ class ChangeRecorder {
     void forget_removed();
 
     /// Call after each of those functions, and whenever the files differ. `files` must include
-    /// every application of the machine. The caller must merge the result into its changes.
+    /// every application of the machine. The caller must merge the result into `memory`.
     [[nodiscard]] std::vector<OptionChange> record(std::int64_t unix_now,
                                                    std::span<const Application> files,
-                                                   OptionChanges changes);
+                                                   SiteMemory memory);
 
     /// Returns the values that the files last had. Each site also has an entry without a key, whose
     /// digests identify its application.
@@ -84,7 +84,7 @@ class ChangeRecorder {
     /// The state of an option before the latest command.
     struct Previous {
         std::optional<ValueDigests> digests;  ///< It is empty for an imposed change.
-        std::optional<OptionInForce> in_force;
+        ChangeRegister changes;
         bool is_restoring = false;
     };
     struct Load;

@@ -4,8 +4,8 @@
 
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
-#include "service/routing/change_records.h"
 #include "service/routing/changed_applications.h"
+#include "service/routing/site_records.h"
 
 namespace scrimp::service {
 namespace {
@@ -63,7 +63,7 @@ class RecordedOption : public testing::Test {
     std::string key;
     std::string domain = "a.example";
     ChangeRecorder recorder{"b1", "w"};
-    OptionChanges changes;
+    SiteMemory changes;
     std::int64_t now = 1;
 };
 
@@ -107,8 +107,8 @@ TEST_F(RecordedOption, keeps_the_latest_values_when_its_history_is_full) {
     for (std::size_t number = 0; number < count; ++number) write(Set, "h" + std::to_string(number));
     for (std::size_t number = count - history_digests_max; number < count; ++number)
         write(File, "h" + std::to_string(number));
-    EXPECT_EQ(changes.all().at(0).source, Set);
-    EXPECT_EQ(changes.all().at(0).history.replaced.size(), history_digests_max);
+    EXPECT_EQ(changes.records().changes.at(0).source, Set);
+    EXPECT_EQ(changes.records().changes.at(0).history.replaced.size(), history_digests_max);
 }
 
 TEST_F(RecordedOption, is_dropped_by_serve_on_request) {
@@ -180,7 +180,7 @@ TEST_F(RecordedOption, has_no_conflict_when_another_backend_follows_a_rename) {
     start_over("host-header", "");
     write(Set, "a");
     ChangeRecorder other("b2", "w2", recorder.values());
-    const OptionChanges before = changes;
+    const SiteMemory before = changes;
     domain = "b.example";
     write(File, "");
     changes.merge(other.record(now, std::array{site_with("a")}, before));
@@ -191,7 +191,7 @@ TEST_F(RecordedOption, has_no_conflict_when_another_backend_follows_a_rename) {
 TEST_F(RecordedOption, of_version_0_4_supersedes_every_value_until_it_is_edited) {
     start_over("basic-auth", "a");
     write(Set, "b");
-    OptionChange stored = changes.all().at(0);
+    OptionChange stored = changes.records().changes.at(0);
     stored.history = {};
     changes = {};
     changes.merge({&stored, 1});

@@ -8,8 +8,6 @@
 #include "base/sorted.h"
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
-#include "service/application/local.h"
-#include "service/application/options_json.h"
 #include "service/application/page_path.h"
 #include "service/application/single_option.h"
 #include "service/routing/places.h"
@@ -18,7 +16,8 @@
 namespace scrimp::service {
 namespace {
 
-using ChangesByKey = std::map<std::string_view, const OptionInForce*>;
+/// The changes in force on each domain and port.
+using HostChanges = std::map<SiteKey, std::vector<const OptionInForce*>>;
 
 /// One path of one target on one domain.
 struct TargetPath {
@@ -26,7 +25,7 @@ struct TargetPath {
     const Application* source = nullptr;
     bool is_announced = false;
     bool is_dropped = false;
-    ChangesByKey changes{};
+    std::map<std::string_view, const OptionInForce*> changes{};
     Options options{};  ///< The result, with only this path in `paths`.
 };
 /// A path sorts before the paths within it.
@@ -35,14 +34,12 @@ using TargetPaths = std::map<std::string, TargetPath, std::less<>>;
 /// Identifies the announcements that with_paths_apart() makes from one application.
 Application target_identity(const Application& application, const Domain& domain) {
     const Options& options = *application.options;
-    return {.name = application.name,
-            .listen_port = application.listen_port,
-            .application_port = application.application_port,
-            .protocol = application.protocol,
-            .domains = {domain},
-            .options = SharedOptions({.application_host = options.application_host,
-                                      .folder = options.folder,
-                                      .application_socket = options.application_socket})};
+    Application target =
+        place_with(application, {.application_host = options.application_host,
+                                 .folder = options.folder,
+                                 .application_socket = options.application_socket});
+    target.domains = {domain};
+    return with_paths(std::move(target), {});
 }
 
 /// A change must not alter which files a folder exposes, or leave a site without a target.
@@ -74,35 +71,31 @@ const TargetPath& inherited_path(const TargetPaths& paths, const std::string& pa
     return *parent;
 }
 
-void attach_changes(const Application& target, const OptionChanges& changes, TargetPaths& paths) {
-    const auto attach = [&paths](const std::string& path, const OptionInForce& found) {
-        const bool is_within = found.change.is_inner && paths.contains(found.change.within) &&
+void attach_changes(const Application& target, const HostChanges& hosts, TargetPaths& paths) {
+    const auto attach = [&paths](std::string_view path, const OptionInForce* found) {
+        const bool is_within = found->change.is_inner && paths.contains(found->change.within) &&
                                enclosing_path(paths, path) != nullptr;
         if (is_within || paths.contains(path))
-            paths[path].changes.emplace(found.change.key, &found);
+            paths[std::string(path)].changes.emplace(found->change.key, found);
     };
     const Application& outermost = *paths.begin()->second.source;
-    for (const auto& [option, found] : changes.on_host(SiteKey::first_of(target))) {
-        attach(option.site.path, found);
-    }
+    for (const OptionInForce* const found : hosts.at(SiteKey::first_of(target)))
+        attach(found->change.site().path, found);
     // The other domains and paths of the application would otherwise keep an old password.
     for (const Domain& domain : outermost.domains) {
-        for (const auto& [option, found] : changes.on_host(SiteKey::of(target, domain, ""))) {
-            if (!has_guard(found.change.value())) continue;
-            attach(option.site.path, found);
-            if (found.change.is_inner ||
-                !is_at(outermost, target.listen_port, domain, option.site.path))
+        for (const OptionInForce* const found : hosts.at(SiteKey::of(target, domain, ""))) {
+            if (!has_guard(found->change.value())) continue;
+            const std::string path = found->change.site().path;
+            attach(path, found);
+            if (found->change.is_inner || !is_at(outermost, target.listen_port, domain, path))
                 continue;
-            for (const std::string& path : paths_of(outermost))
-                attach(std::string(without_slash(path)), found);
+            for (const std::string& other : paths_of(outermost))
+                attach(without_slash(other), found);
         }
     }
 }
 
 void change_outer_path(TargetPath& path) {
-    std::erase_if(path.changes, [](const auto& each) {
-        return each.second->change.is_inner && each.second->change.is_unset();
-    });
     for (const auto& [key, found] : path.changes)
         copy_option(key, found->change.applied_to(path.options), path.options);
 }
@@ -155,30 +148,30 @@ void change_paths(const Application& target, TargetPaths& paths,
             if (!path.is_announced) path.source = parent->source;
         }
         const Application& source = *path.source;
-        std::erase_if(path.changes, [&source](const auto& each) {
-            return !suits_target(each.second->change, source);
+        std::erase_if(path.changes, [&](const auto& each) {
+            const OptionChange& change = each.second->change;
+            // A path that is a site of its own has no entry that could be unset.
+            return !suits_target(change, source) ||
+                   (parent == nullptr && change.is_inner && change.is_unset());
         });
         parent == nullptr ? change_outer_path(path) : change_inner_path(name, *parent, path);
         for (const auto& [key, found] : path.changes) {
-            // In these cases the value belongs to the site around the path, or to another target.
-            if (parent != nullptr &&
-                (!found->change.is_inner ||
-                 (found->change.is_unset() &&
-                  has_same_option(key, *source.options, *parent->source->options))))
+            const OptionChange& change = found->change;
+            const Options own = only_option(key, *source.options);
+            // The value may belong to another target, or to the site around the path.
+            const bool is_foreign =
+                parent != nullptr &&
+                (!change.is_inner ||
+                 (change.is_unset() && has_same_option(key, own, *parent->source->options)) ||
+                 (key == option_key::deny && std::ranges::includes(path.options.deny, own.deny) &&
+                  std::ranges::includes(own.deny, change.value().deny)));
+            if (is_foreign ||
+                (has_same_option(key, own, path.options) && !found->rejects_everybody))
                 continue;
-            if (has_same_option(key, *source.options, path.options) && !found->rejects_everybody)
-                continue;
-            // The path differs only by the bans of the site around it.
-            if (parent != nullptr && key == option_key::deny &&
-                std::ranges::includes(path.options.deny, source.options->deny) &&
-                std::ranges::includes(source.options->deny, found->change.value().deny))
-                continue;
-            const bool is_stale =
-                found->change.history.replacer_of(only_option(key, *source.options)).has_value();
-            superseded.push_back(
-                {{SiteKey::of(target, target.domains.front(), name), std::string(key)},
-                 found->change.origin(),
-                 falls_short(key, path.options, *source.options, is_stale)});
+            const bool is_stale = change.history.replacer_of(own).has_value();
+            superseded.push_back({{SiteKey::of(target, target.domains.front(), name), change.key},
+                                  change.origin(),
+                                  falls_short(key, path.options, *source.options, is_stale)});
         }
     }
 }
@@ -189,27 +182,20 @@ void add_rejoined(const std::map<Application, TargetPaths>& targets,
     std::map<std::tuple<const Application*, bool, Options>, std::vector<Domain>> by_path;
     for (const auto& [target, paths] : targets) {
         for (const auto& [name, path] : paths) {
-            if (!path.is_dropped) {
-                by_path[{path.source, path.is_announced, path.options}].push_back(
-                    target.domains.front());
-            }
+            if (path.is_dropped) continue;
+            by_path[{path.source, path.is_announced, path.options}].push_back(target.domains[0]);
         }
     }
     std::map<std::pair<const Application*, Application>, std::vector<std::string>> joined;
     for (const auto& [key, domains] : by_path) {
-        auto [source, is_announced, options] = key;
+        const auto& [source, is_announced, options] = key;
         Application part = *source;
         part.domains = domains;
-        const std::vector<std::string> paths = options.paths;
-        if (is_announced) options.paths.clear();
-        part.options = SharedOptions(std::move(options));
-        std::ranges::copy(paths, std::back_inserter(joined[{source, std::move(part)}]));
+        part.options = SharedOptions(options);
+        if (is_announced) part = with_paths(std::move(part), {});
+        std::ranges::copy(options.paths, std::back_inserter(joined[{source, std::move(part)}]));
     }
-    for (const auto& [key, paths] : joined) {
-        Options options = *key.second.options;
-        options.paths = paths;
-        applications.emplace_back(key.second).options = SharedOptions(std::move(options));
-    }
+    for (const auto& [key, paths] : joined) applications.push_back(with_paths(key.second, paths));
 }
 
 }  // namespace
@@ -227,15 +213,19 @@ bool falls_short(std::string_view key, const Options& served, const Options& wan
 }
 
 std::optional<ChangedApplications> apply_changes(std::span<const Application> announced,
-                                                 const OptionChanges& changes) {
-    if (changes.in_force().empty()) return std::nullopt;
+                                                 const SiteMemory& sites) {
+    if (sites.changes_hash() == 0) return std::nullopt;
     ChangedApplications result;
+    HostChanges hosts;
     std::map<Application, TargetPaths> targets;
     for (const Application& each : announced) {
-        const auto has_changes = [&](const Domain& domain) {
-            return !changes.on_host(SiteKey::of(each, domain, "")).empty();
-        };
-        if (std::ranges::none_of(each.domains, has_changes)) {
+        bool has_changes = false;
+        for (const Domain& domain : each.domains) {
+            const auto [host, is_new] = hosts.try_emplace(SiteKey::of(each, domain, ""));
+            if (is_new) host->second = sites.in_force(host->first);
+            has_changes |= !host->second.empty();
+        }
+        if (!has_changes) {
             result.applications.push_back(each);
             continue;
         }
@@ -250,7 +240,7 @@ std::optional<ChangedApplications> apply_changes(std::span<const Application> an
     }
     if (targets.empty()) return std::nullopt;
     for (auto& [target, paths] : targets) {
-        attach_changes(target, changes, paths);
+        attach_changes(target, hosts, paths);
         change_paths(target, paths, result.superseded);
     }
     add_rejoined(targets, result.applications);
@@ -260,14 +250,14 @@ std::optional<ChangedApplications> apply_changes(std::span<const Application> an
 }
 
 std::vector<Application> effective_applications(std::vector<Application> configured,
-                                                const OptionChanges& changes) {
+                                                const SiteMemory& sites) {
     std::vector<Application> announced = with_paths_apart(std::move(configured));
-    auto changed = apply_changes(announced, changes);
+    auto changed = apply_changes(announced, sites);
     return changed ? std::move(changed->applications) : std::move(announced);
 }
 
 const RouteMatcher* receiver_of_change(const RouteIndex& index, const OptionChange& change) {
-    const SiteKey site = change.option().site;
+    const SiteKey site = change.site();
     for (const std::string_view path : paths_around(site.path)) {
         const RouteMatcher* const found = index.find({site.port, site.domain, std::string(path)});
         if (found != nullptr || !change.is_inner) return found;

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/option_changes.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -37,11 +37,11 @@ struct ChangedApplications {
 /// `announced` is as with_paths_apart() returns it. A path with changes becomes an application of
 /// its own, and so do domains whose changes differ. Returns nothing if no change concerns them.
 [[nodiscard]] std::optional<ChangedApplications> apply_changes(
-    std::span<const Application> announced, const OptionChanges& changes);
+    std::span<const Application> announced, const SiteMemory& sites);
 
 /// Returns the applications of a machine's files with their paths apart and the changes applied.
 [[nodiscard]] std::vector<Application> effective_applications(std::vector<Application> configured,
-                                                              const OptionChanges& changes);
+                                                              const SiteMemory& sites);
 
 /// Returns the route or closed site to which the change applies, or null.
 [[nodiscard]] const RouteMatcher* receiver_of_change(const RouteIndex& index,

@@ -5,7 +5,6 @@
 #include "base/bytes.h"
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
-#include "service/routing/change_records.h"
 #include "service/routing/registry.h"
 #include "service/routing/site_records.h"
 
@@ -81,7 +80,7 @@ TEST(AppliedChanges, replace_one_option_of_the_right_sites) {
          {"'application-port':9,'folder':'/srv'," + path + allow}},
     };
     for (const Row& row : rows) {
-        OptionChanges changes;
+        SiteMemory changes;
         ASSERT_TRUE(changes.merge(shop_change(row.change))) << row.change;
         EXPECT_EQ(render_list(effective_applications(shops_with(row.announced), changes)),
                   render_list(shops_with(row.expected)))
@@ -99,7 +98,7 @@ TEST(AppliedChanges, cannot_name_what_belongs_to_a_backend) {
 }
 
 TEST(AppliedChanges, are_limited_without_losing_or_freezing_a_known_option) {
-    OptionChanges changes;
+    SiteMemory changes;
     const auto merge = [&changes](int site, const std::string& more) {
         return changes.merge(shop_change(
             "'key':'error-page','error-page':'" + base64_encode(std::string(8'000, 'x')) +
@@ -110,7 +109,7 @@ TEST(AppliedChanges, are_limited_without_losing_or_freezing_a_known_option) {
     EXPECT_TRUE(changes.is_full());
     EXPECT_EQ(std::ssize(changes.in_force()), sites);
     EXPECT_TRUE(merge(0, ",'version':2,'replaces':[{'writer':'w','version':1}]"));
-    changes.merge(std::array{changes.clearing(changes.in_force().begin()->first)});
+    changes.merge(std::array{changes.at(changes.in_force().at(0)->change.option()).clearing()});
     EXPECT_TRUE(merge(sites, ""));
 }
 
@@ -172,7 +171,7 @@ TEST_F(AcceptedChanges, end_with_their_site_unless_they_are_guards) {
     EXPECT_EQ(registry.changes().in_force().size(), 3U) << "an offline backend keeps its site";
     join("b1", {});
     ASSERT_EQ(registry.changes().in_force().size(), 1U);
-    EXPECT_EQ(registry.changes().in_force().begin()->first.key, "deny");
+    EXPECT_EQ(registry.changes().in_force().at(0)->change.key, "deny");
 }
 
 TEST_F(AcceptedChanges, list_the_replica_of_a_path_only_under_that_path) {

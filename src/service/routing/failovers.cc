@@ -58,10 +58,6 @@ struct Failovers::Group {
     [[nodiscard]] bool has_failure() const { return has(Prospect::Failed) || has(Prospect::Lost); }
 };
 
-Failovers::Key Failovers::key_of(const Application& application) {
-    return {application.name, application.listen_port};
-}
-
 const Failovers::Entry* Failovers::find(const Application& application) const {
     if (entries_.empty()) return nullptr;
     const auto found = entries_.find(key_of(application));
@@ -148,8 +144,9 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
         if (each->is_device && each->prospect == Prospect::Restarting) {
             entry.device_expected_until = now + primary_start_longest;
         }
-        if (!has_guard(*each->application->options)) continue;
-        record.guards.push_back(guarded_place_of(*each->application));
+        const Options& options = *each->application->options;
+        if (!has_guard(options)) continue;
+        record.guards.push_back(place_with(*each->application, place_options(options)));
         record.primary_member = *each->member;
     }
     sort_and_deduplicate(record.guards);
@@ -260,10 +257,6 @@ void Failovers::forget_standby(const std::string& member) {
     });
 }
 
-bool Failovers::covers(const Application& application) const {
-    return find(application) != nullptr;
-}
-
 void Failovers::adjust(const Application& application, Fitness& fitness) const {
     const Entry* const entry = find(application);
     if (entry == nullptr) return;
@@ -286,17 +279,14 @@ void Failovers::describe(UpstreamStatus& status) const {
     } else if (is_a_standby) {
         status.note = "standby, in reserve";
         status.until = never;
-    } else if (status.condition.state != Availability::Healthy) {
-        status.note = "replaced by the standby";
-    } else if (!entry->needed_by.empty()) {
+    } else if (status.condition.state == Availability::Healthy && !entry->needed_by.empty()) {
         status.note = "replaced by the standby, because " + entry->needed_by + " cannot use it";
         status.until = never;
     } else {
         status.note = "replaced by the standby";
-        if (entry->failback_at != never &&
-            (status.until == never || status.until < entry->failback_at)) {
+        if (status.condition.state == Availability::Healthy && entry->failback_at != never &&
+            (status.until == never || status.until < entry->failback_at))
             status.until = entry->failback_at;
-        }
     }
 }
 

@@ -6,7 +6,7 @@
 //   standbys ─► primaries: a primary has been healthy for `failback_delay`; at once if the standbys
 //                          fail, or when a drain or maintenance of the primary ends
 //
-// Balancers exchange their records (failover_record.h). All of them use the standbys while any of
+// Balancers exchange their records (site_records.h). All of them use the standbys while any of
 // them needs to, and all fail back together.
 //
 // Cost: one pass over the backends for each table; O(log n) for each backend if there are standbys.
@@ -19,12 +19,10 @@
 #include <set>
 #include <span>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/time.h"
-#include "service/routing/failover_record.h"
 #include "service/routing/upstream_history.h"
 
 namespace scrimp::service {
@@ -53,6 +51,25 @@ enum class Prospect : std::uint8_t {
 /// RotationConfig::ejects_outliers.
 [[nodiscard]] Prospect prospect_of(const Condition& announced, const Observation& seen,
                                    bool is_confirmed, bool heeds_outliers);
+
+/// The limit on records that are written, read, or kept without any backend.
+inline constexpr std::size_t failover_records_max = 2 * applications_max;
+
+struct FailoverRecord {
+    Application place;  ///< Where the standby announces the application, as place_of() returns it.
+    /// Counts the switches in both directions, so it is odd while the standby serves. Balancers
+    /// adopt the highest count.
+    std::uint64_t switches = 0;
+    /// This balancer finds a healthy standby and no healthy primary.
+    bool needs_standby = false;
+    std::string standby_member{};
+    std::string primary_member{};  ///< A backend that has announced `guards`.
+    /// The guarded places of the primaries, as they were last announced.
+    std::vector<Application> guards{};
+
+    [[nodiscard]] bool is_on_standby() const { return switches % 2 == 1; }
+    friend bool operator==(const FailoverRecord&, const FailoverRecord&) = default;
+};
 
 class Failovers {
   public:
@@ -83,7 +100,7 @@ class Failovers {
 
     [[nodiscard]] bool empty() const { return entries_.empty(); }
     /// Whether the application has or had a standby.
-    [[nodiscard]] bool covers(const Application& application) const;
+    [[nodiscard]] bool covers(const Application& site) const { return find(site) != nullptr; }
     /// Applies the decision to one backend of the application.
     void adjust(const Application& application, Fitness& fitness) const;
     /// Adds the backend's role to its status, and why it gets no requests.
@@ -125,7 +142,9 @@ class Failovers {
         friend bool operator==(const PeerReport&, const PeerReport&) = default;
     };
 
-    [[nodiscard]] static Key key_of(const Application& application);
+    [[nodiscard]] static Key key_of(const Application& site) {
+        return {site.name, site.listen_port};
+    }
     [[nodiscard]] const Entry* find(const Application& application) const;
     /// Returns whether `since + wait` has come. If not, schedules next_change() for that time.
     bool has_passed(Instant now, Instant since, Duration wait);

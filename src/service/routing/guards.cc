@@ -2,69 +2,68 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "base/sorted.h"
-#include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/application/metadata.h"
 #include "service/routing/openings.h"
 #include "service/routing/places.h"
 #include "service/routing/site_memory.h"
-#include "text/json.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {
 
+/// Twice as much as the history keeps of all texts.
+constexpr std::size_t record_bytes_max = std::size_t{32} << 20;
+
 void StandingGuards::add(const StandingGuard& guard, const std::vector<Domain>& had) {
-    const std::size_t kept = all_.size();
-    all_.push_back(guard);
     const Application& application = *guard.application;
-    for (const SiteKey& site : SiteKey::all_of(application)) {
-        const bool had_it = site.domain.empty()
-                                ? !had.empty()
-                                : std::ranges::binary_search(had, site.domain, {}, &Domain::text);
-        by_place_[site].push_back({kept, had_it});
+    for (const Domain& domain : application.domains) {
+        const Entry entry{all_.size(), std::ranges::binary_search(had, domain)};
+        for (const std::string& path : paths_of(application))
+            by_place_.emplace(SiteKey::of(application, domain, path), entry);
     }
+    all_.push_back(guard);
 }
 
 std::vector<const StandingGuard*> StandingGuards::on(const Application& application) const {
-    if (all_.empty()) return {};
-    std::vector<std::size_t> found;
-    const std::uint32_t port = port_key(application);
-    const auto find_at = [&](std::string_view domain, std::string_view path, bool is_same_domain,
-                             bool is_same_path) {
-        const auto entries = by_place_.find({port, std::string(domain), std::string(path)});
-        if (entries == by_place_.end()) return;
-        for (const auto& [guard, had] : entries->second) {
-            const Application& guarded = *all_[guard].application;
-            const bool is_whole = guarded.options->paths.empty();
-            if (equal_but_for_case(guarded.name.text(), application.name.text()) ||
-                (had && is_same_domain && (is_same_path || is_whole))) {
-                found.push_back(guard);
-            }
+    std::vector<const StandingGuard*> found;
+    if (all_.empty()) return found;
+    std::map<std::tuple<const std::string*, Name, std::uint16_t>, std::size_t> longest;
+    const auto add_from = [&](const SiteKey& place, const SiteKey& site) {
+        for (auto [each, end] = by_place_.equal_range(place); each != end; ++each) {
+            const StandingGuard& guard = all_[each->second.guard];
+            const Application& guarded = *guard.application;
+            const bool covers =
+                place == site || guarded.options->paths.empty() ||
+                (guard.successor != nullptr && guard.successor->name == application.name);
+            if (guarded.name != application.name &&
+                !(each->second.had && place.has_host_of(site) && covers))
+                continue;
+            // A target's announcement of a path already has what it inherits from shorter paths.
+            auto& length = longest[{guard.member_name, guarded.name, guarded.application_port}];
+            if (!guard.is_gone) length = std::max(length, place.path.size());
+            if (guard.is_gone || length == place.path.size()) found.push_back(&guard);
         }
     };
-    if (is_stream(application.protocol)) find_at("", "", true, true);
-    for (const Domain& domain : application.domains) {
-        if (is_stream(application.protocol)) break;
-        const std::vector<std::string> wildcards = wildcards_around(domain.text());
-        for (const std::string& path : paths_of(application)) {
-            for (const std::string_view around : paths_around(path)) {
-                find_at(domain.text(), around, true, around == without_slash(path));
-                for (const std::string& name : wildcards) find_at(name, around, false, false);
-            }
+    for (const SiteKey& site : SiteKey::all_of(application)) {
+        longest.clear();
+        for (const std::string_view path : paths_around(site.path)) {
+            add_from({site.port, site.domain, std::string(path)}, site);
+            for (const std::string& wildcard : wildcards_around(site.domain))
+                add_from({site.port, wildcard, std::string(path)}, site);
         }
     }
     sort_and_deduplicate(found);
-    std::vector<const StandingGuard*> guards;
-    guards.reserve(found.size());
-    for (const std::size_t each : found) guards.push_back(&all_[each]);
-    return guards;
+    return found;
 }
 
 void enforce(Options& options, const std::vector<const StandingGuard*>& guards) {
@@ -75,20 +74,15 @@ void enforce(Options& options, const std::vector<const StandingGuard*>& guards) 
     }
     merge_guards(options, strict);
     if (!needs_either(options) && options.satisfy == Satisfy::Any) options.satisfy.reset();
-    bool any_unknown = false;
-    for (const StandingGuard* const each : guards) {
-        any_unknown = any_unknown || !each->is_known;
-        if (each->is_gone) add_missing_rules(options, *each->application->options);
+    // Remembered rules are sorted by path, and a path's own rule precedes those around it.
+    for (const StandingGuard* const each : std::views::reverse(guards)) {
+        const Options& rule = *each->application->options;
+        if (each->is_gone) add_missing_rules(options, rule);
+        if (each->is_shadowed && !weaker_rules(options, rule).empty()) refuse_everybody(options);
     }
-    if (any_unknown && !has_guard(options)) refuse_everybody(options);
+    if (!has_guard(options) && !std::ranges::all_of(guards, &StandingGuard::is_known))
+        refuse_everybody(options);
 }
-
-namespace {
-
-/// Twice as much as the history keeps of all texts.
-constexpr std::size_t record_bytes_max = std::size_t{32} << 20;
-
-}  // namespace
 
 std::string target_address(const Application& application, const Endpoint& endpoint) {
     if (!uses_port(*application.options)) return local_path(*application.options);
@@ -122,38 +116,28 @@ std::string render_guard_record(const RoutingTable& table,
     }
     std::vector<Application> routed;
     routed.reserve(table.routes.size());
-    for (const Route& route : table.routes) routed.push_back(guarded_place_of(route.application));
-    JsonWriter json(JsonStyle::Compact);
-    json.begin_object();
-    json.raw_field("routes", render_list(routed));
-    json.raw_field("closed", render_list(closed));
     std::map<std::string, std::set<std::string>> targets;
     for (const Route& route : table.routes) {
-        for (const Upstream& each : route.upstreams) {
-            targets[route.application.name.folded()].insert(
-                target_address(route.application, each.endpoint));
-        }
+        const Application& site = route.application;
+        routed.push_back(place_with(site, place_options(*site.options)));
+        for (const Upstream& each : route.upstreams)
+            targets[site.name.folded()].insert(target_address(site, each.endpoint));
     }
-    json.raw_field("targets", json_text(targets));
-    json.end_object();
-    return std::move(json).take();
+    return fmt::format(R"({{"routes":{},"closed":{},"targets":{}}})", render_list(routed),
+                       render_list(closed), json_text(targets));
 }
 
 Result<RoutingTable> parse_guard_record(std::string_view text) {
     const Result<Json> json = parse_json(text, {.bytes_max = record_bytes_max});
     if (!json) return tl::unexpected(json.error());
-    const Json* const routed = json->is_object() ? find_member(*json, "routes") : nullptr;
-    const Json* const closed = json->is_object() ? find_member(*json, "closed") : nullptr;
-    if (routed == nullptr || !routed->is_array()) return fail("routes: must be a list");
-    if (closed == nullptr || !closed->is_array()) return fail("closed: must be a list");
+    if (!value_at(*json, "routes").is_array()) return fail("routes: must be a list");
+    if (!value_at(*json, "closed").is_array()) return fail("closed: must be a list");
     RoutingTable table;
-    for (const Json& entry : *routed) {
-        if (auto application = parse_place(entry)) {
-            table.routes.push_back({.application = *std::move(application), .upstreams = {}});
-        }
+    for (const Json& entry : list_at(*json, "routes")) {
+        if (auto place = parse_place(entry)) table.routes.push_back({*std::move(place), {}});
     }
-    for (const Json& entry : *closed) {
-        if (auto application = parse_place(entry)) table.closed.push_back(*std::move(application));
+    for (const Json& entry : list_at(*json, "closed")) {
+        if (auto place = parse_place(entry)) table.closed.push_back(*std::move(place));
     }
     return table;
 }

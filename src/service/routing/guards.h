@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -30,7 +29,10 @@ struct StandingGuard {
     const std::string* member_name = nullptr;  ///< Printable.
     /// The member. Its rules then apply only where the application has none of that key.
     bool is_gone = false;
-    bool is_known = true;  ///< If not, it refuses everybody where there is no other guard.
+    bool is_known = true;      ///< If not, it refuses everybody where there is no other guard.
+    bool is_shadowed = false;  ///< See RuleRecord. It then rejects all clients of a weaker site.
+    /// The application that now has the place. The guard also applies to its paths within it.
+    const Application* successor = nullptr;
 };
 
 class StandingGuards {
@@ -47,7 +49,7 @@ class StandingGuards {
         bool had;
     };
     std::vector<StandingGuard> all_;
-    std::map<SiteKey, std::vector<Entry>> by_place_;
+    std::multimap<SiteKey, Entry> by_place_;
 };
 
 /// Makes the options as strict as they are with all guards together.

@@ -11,7 +11,7 @@
 namespace scrimp::service {
 
 std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable& served,
-                                        std::int64_t since, const OptionChanges& changes) {
+                                        std::int64_t since, const SiteMemory& changes) {
     std::set<std::string> sites;
     std::set<const Route*> weakened;
     for (const WeakerGuard& each :

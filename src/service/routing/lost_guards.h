@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/option_changes.h"
 #include "service/routing/routing_table.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -23,6 +23,6 @@ struct LostGuards {
 /// Closes the routes that are less protected than in `served`, unless `set` has changed those
 /// guards at or after `since`. Returns the sites that it has closed, sorted.
 std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable& served,
-                                        std::int64_t since, const OptionChanges& changes);
+                                        std::int64_t since, const SiteMemory& changes);
 
 }  // namespace scrimp::service

@@ -89,7 +89,7 @@ std::vector<std::string> moved_machines(const Route* before, const Route& after)
 }
 
 /// Returns the machine whose explicit change has weakened the guard, or null.
-const std::string* author_of_opening(const WeakerGuard& weaker, const OptionChanges& changes) {
+const std::string* author_of_opening(const WeakerGuard& weaker, const SiteMemory& changes) {
     for (const std::string_view key : weaker.keys) {
         const OptionInForce* const found = changes.find({weaker.site, std::string(key)});
         if (found != nullptr) return &found->change.machine;
@@ -131,7 +131,7 @@ std::string opening_text(const Opening& opening) {
 std::vector<Opening> OpeningWatch::handle_table(std::span<const Route> routes,
                                                 std::vector<Application> closed,
                                                 std::span<const BackendView> backends,
-                                                const OptionChanges& changes) {
+                                                const SiteMemory& changes) {
     const auto has_guards = [routes](const std::vector<Application>& its_closed) {
         return std::ranges::any_of(routes, is_guarded, &Route::application) ||
                std::ranges::any_of(its_closed, is_guarded);

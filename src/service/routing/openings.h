@@ -15,9 +15,9 @@
 
 #include "service/routing/backend_view.h"
 #include "service/routing/guards.h"
-#include "service/routing/option_changes.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_key.h"
+#include "service/routing/site_memory.h"
 
 namespace scrimp::service {
 
@@ -58,7 +58,7 @@ class OpeningWatch {
     [[nodiscard]] std::vector<Opening> handle_table(std::span<const Route> routes,
                                                     std::vector<Application> closed,
                                                     std::span<const BackendView> backends,
-                                                    const OptionChanges& changes = {});
+                                                    const SiteMemory& changes = {});
     /// What a rollback to this table opens.
     [[nodiscard]] std::vector<Opening> opened_by(const RoutingTable& earlier) const;
 

@@ -45,7 +45,7 @@ class Openings : public testing::Test {
     const Texts opened_by_b1_ = {
         "shop.example loses allow by a change on b1, and is open to everybody"};
     Hearing cluster_;
-    OptionChanges changes_;
+    SiteMemory changes_;
     OpeningWatch watch_;
 };
 

@@ -10,7 +10,7 @@
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
-#include "service/application/single_option.h"
+#include "service/routing/places.h"
 #include "text/dates.h"
 
 namespace scrimp::service {
@@ -23,23 +23,6 @@ bool is_same_change(const OptionChange& a, const OptionChange& b) {
 bool supersedes(const OptionChange& later, const OptionChange& earlier) {
     const auto replaced = later.replaces.find(earlier.writer);
     return replaced != later.replaces.end() && replaced->second >= earlier.version;
-}
-
-/// Estimates the size of the change as JSON.
-std::size_t stored_bytes(const OptionChange& change) {
-    constexpr std::size_t fixed_bytes = 350;
-    constexpr std::size_t writer_bytes = 60;
-    constexpr std::size_t digest_bytes = 45;
-    return fixed_bytes + render_options(change.value()).size() +
-           (change.replaces.size() * writer_bytes) +
-           ((change.history.replaced.size() + change.history.revoked.size()) * digest_bytes);
-}
-
-std::uint64_t change_hash(const OptionChange& change) {
-    const ListDigest digest = digest_of(fmt::format("{} {}", change.writer, change.version));
-    std::uint64_t hash = 0;
-    for (const std::uint8_t byte : std::span(digest.bytes).first<6>()) hash = (hash << 8U) | byte;
-    return hash;
 }
 
 /// `changes` are concurrent, sorted by time, and all set the same guard.
@@ -115,16 +98,12 @@ std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& la
 
 }  // namespace
 
-Options OptionChange::alone() const {
-    return only_option(key, value());
+SiteKey OptionChange::owner() const {
+    return SiteKey::of(application, application.domains.front(), is_inner ? within : site().path);
 }
 
 Options OptionChange::applied_to(const Options& announced) const {
     return history.in_force(key, alone(), only_option(key, announced));
-}
-
-bool OptionChange::is_unset() const {
-    return has_same_option(key, value(), {});
 }
 
 bool OptionChange::has_effect_of(const OptionChange& other) const {
@@ -136,127 +115,72 @@ std::string OptionChange::origin() const {
     return fmt::format("on {} at {}", machine, rfc3339(at));
 }
 
-bool OptionChanges::merge(std::span<const OptionChange> changes) {
-    const std::uint64_t before = digest_;
-    if (is_full()) remove_cleared();
-    for (const OptionChange& change : changes) {
-        // An option that is already known may exceed the limit, so a password can still be
-        // replaced.
-        const bool has_room = latest_.contains(change.option())
-                                  ? change.is_cleared || bytes_ < 2 * option_changes_bytes_max
-                                  : !is_full();
-        if (includes(change)) {
-            add_relays(change);
-        } else if (has_room) {
-            add(change);
-        }
+void ChangeRegister::add(const OptionChange& change) {
+    for (OptionChange& known : latest_) {
+        if (is_same_change(known, change) && !known.relays.empty() &&
+            known.relays.size() < change_writers_max)
+            known.relays.insert(change.relays.begin(), change.relays.end());
     }
-    if (digest_ == before) return false;
-    ++revision_;
-    return true;
-}
-
-void OptionChanges::add(const OptionChange& change) {
-    const SiteOption option = change.option();
-    std::vector<OptionChange>& latest = latest_[option];
-    std::erase_if(latest, [&](const OptionChange& each) {
-        if (!supersedes(change, each)) return false;
-        subtract(each);
-        return true;
-    });
-    latest.push_back(change);
-    bytes_ += stored_bytes(change);
-    digest_ ^= change_hash(change);
-    std::ranges::sort(latest, std::greater(), [](const OptionChange& each) {
+    if (includes(change)) return;
+    std::erase_if(latest_, [&](const OptionChange& each) { return supersedes(change, each); });
+    latest_.push_back(change);
+    std::ranges::sort(latest_, std::greater(), [](const OptionChange& each) {
         return std::tie(each.at, each.version, each.writer);
     });
-    for (; latest.size() > concurrent_changes_max; latest.pop_back()) subtract(latest.back());
-    in_force_.erase(option);
-    if (auto resolved = resolve_changes(latest)) in_force_.emplace(option, *std::move(resolved));
+    if (latest_.size() > concurrent_changes_max) latest_.pop_back();
+    result_ = resolve_changes(latest_);
 }
 
-void OptionChanges::add_relays(const OptionChange& change) {
-    for (OptionChange& known : latest_.at(change.option())) {
-        if (!is_same_change(known, change) || known.relays.empty()) continue;
-        if (known.relays.size() == change_writers_max) continue;
-        known.relays.insert(change.relays.begin(), change.relays.end());
-    }
-}
-
-void OptionChanges::subtract(const OptionChange& change) {
-    bytes_ -= stored_bytes(change);
-    digest_ ^= change_hash(change);
-}
-
-void OptionChanges::remove_cleared() {
-    std::erase_if(latest_, [this](const auto& entry) {
-        if (in_force_.contains(entry.first)) return false;
-        for (const OptionChange& each : entry.second) subtract(each);
-        return true;
+bool ChangeRegister::includes(const OptionChange& change) const {
+    return std::ranges::any_of(latest_, [&change](const OptionChange& each) {
+        return is_same_change(each, change) || supersedes(each, change);
     });
 }
 
-bool OptionChanges::includes(const OptionChange& change) const {
-    const auto latest = latest_.find(change.option());
-    return latest != latest_.end() &&
-           std::ranges::any_of(latest->second, [&change](const OptionChange& each) {
-               return is_same_change(each, change) || supersedes(each, change);
-           });
+std::map<std::string, std::int64_t> ChangeRegister::versions() const {
+    std::map<std::string, std::int64_t> all;
+    for (const OptionChange& each : latest_) {
+        for (const auto& [writer, version] : each.replaces)
+            all[writer] = std::max(all[writer], version);
+    }
+    while (all.size() + latest_.size() > change_writers_max)
+        all.erase(std::ranges::min_element(all, {}, [](const auto& each) { return each.second; }));
+    for (const OptionChange& each : latest_)
+        all[each.writer] = std::max(all[each.writer], each.version);
+    return all;
 }
 
-void OptionChanges::supersede(OptionChange& change) const {
-    auto& replaced = change.replaces;
-    replaced.clear();
-    const auto latest = latest_.find(change.option());
-    if (latest == latest_.end()) return;
-    const auto raise = [&replaced](const std::string& writer, std::int64_t version) {
-        replaced[writer] = std::max(replaced[writer], version);
-    };
-    for (const OptionChange& each : latest->second) {
-        for (const auto& [writer, version] : each.replaces) raise(writer, version);
-    }
-    while (replaced.size() + latest->second.size() > change_writers_max) {
-        replaced.erase(
-            std::ranges::min_element(replaced, {}, [](const auto& each) { return each.second; }));
-    }
-    for (const OptionChange& each : latest->second) raise(each.writer, each.version);
-}
-
-OptionChange OptionChanges::clearing(const SiteOption& option) const {
-    OptionChange change = in_force_.at(option).change;
-    change.application.options = SharedOptions(Options{.paths = change.value().paths});
+OptionChange ChangeRegister::clearing() const {
+    OptionChange change = result_.value().change;
+    change.application = place_with(change.application);
     change.is_cleared = true;
     change.relays.clear();
     change.history = {};
-    std::uint64_t hash = 0;
-    for (const OptionChange& each : latest_.at(option)) hash ^= change_hash(each);
-    change.writer = fmt::format("{:x}", hash);
-    supersede(change);
+    change.writer = fmt::format("{:x}", hash());
+    change.replaces = versions();
     return change;
 }
 
-std::vector<OptionChange> OptionChanges::all() const {
-    std::vector<OptionChange> changes;
-    for (const auto& [option, latest] : latest_) {
-        changes.insert(changes.end(), latest.begin(), latest.end());
+std::size_t ChangeRegister::bytes() const {
+    constexpr std::size_t fixed_bytes = 350;
+    constexpr std::size_t writer_bytes = 60;
+    constexpr std::size_t digest_bytes = 45;
+    std::size_t sum = 0;
+    for (const OptionChange& each : latest_) {
+        sum += fixed_bytes + render_options(each.value()).size() +
+               (each.replaces.size() * writer_bytes) +
+               ((each.history.replaced.size() + each.history.revoked.size()) * digest_bytes);
     }
-    return changes;
+    return sum;
 }
 
-auto OptionChanges::on_host(const SiteKey& site) const
-    -> std::ranges::subrange<InForce::const_iterator> {
-    // A space sorts before every character of a domain.
-    return {in_force_.lower_bound({site.host()}),
-            in_force_.lower_bound({{site.port, site.domain + " "}})};
-}
-
-const OptionInForce* OptionChanges::find(const SiteOption& option) const {
-    const auto found = in_force_.find(option);
-    return found == in_force_.end() ? nullptr : &found->second;
-}
-
-std::string OptionChanges::digest() const {
-    return latest_.empty() ? "" : fmt::format("{:x}", digest_);
+std::uint64_t ChangeRegister::hash() const {
+    std::uint64_t hash = 0;
+    for (const OptionChange& each : latest_) {
+        const ListDigest digest = digest_of(fmt::format("{} {}", each.writer, each.version));
+        for (unsigned i = 0; i < 6; ++i) hash ^= std::uint64_t{digest.bytes[i]} << (40 - (8 * i));
+    }
+    return hash;
 }
 
 }  // namespace scrimp::service

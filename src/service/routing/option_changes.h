@@ -1,4 +1,4 @@
-// The changes of sites' options, as one multi-value register for each option.
+// The changes of one option of a site, as a multi-value register.
 //
 // Merging is commutative and idempotent, so nodes that have received the same changes agree.
 // README.md describes the design.
@@ -7,19 +7,18 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <ranges>
+#include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "service/application/application.h"
+#include "service/application/single_option.h"
 #include "service/routing/option_history.h"
 #include "service/routing/site_key.h"
 
 namespace scrimp::service {
 
-inline constexpr std::size_t option_changes_bytes_max = std::size_t{2} << 20;
 /// A change whose writer was dropped from a version vector counts as concurrent, which fails
 /// closed.
 inline constexpr std::size_t change_writers_max = 64;
@@ -50,13 +49,16 @@ struct OptionChange {
     ChangeSource source = ChangeSource::Set;
     OptionHistory history{};
 
-    [[nodiscard]] SiteOption option() const { return {SiteKey::first_of(application), key}; }
+    [[nodiscard]] SiteKey site() const { return SiteKey::first_of(application); }
+    [[nodiscard]] SiteOption option() const { return {site(), key}; }
+    /// Returns the site that the change belongs to. For an inner path, that is the site around it.
+    [[nodiscard]] SiteKey owner() const;
     [[nodiscard]] const Options& value() const { return *application.options; }
     /// Returns value() without its path.
-    [[nodiscard]] Options alone() const;
+    [[nodiscard]] Options alone() const { return only_option(key, value()); }
     /// Returns the option as it applies to a backend that announces these options.
     [[nodiscard]] Options applied_to(const Options& announced) const;
-    [[nodiscard]] bool is_unset() const;
+    [[nodiscard]] bool is_unset() const { return has_same_option(key, value(), {}); }
     [[nodiscard]] bool has_effect_of(const OptionChange& other) const;
     /// Returns "on b1 at 2026-11-23T18:12:31Z".
     [[nodiscard]] std::string origin() const;
@@ -69,44 +71,26 @@ struct OptionInForce {
     bool rejects_everybody = false;       ///< The conflict leaves no client that is safe to allow.
 };
 
-class OptionChanges {
+class ChangeRegister {
   public:
-    using InForce = std::map<SiteOption, OptionInForce>;
-
-    /// Returns true if any change was new. While is_full(), changes of further options are ignored.
-    bool merge(std::span<const OptionChange> changes);
-    /// Returns true if this change, or one that replaces it, was merged.
+    void add(const OptionChange& change);
+    /// Returns true if this change, or one that replaces it, was added.
     [[nodiscard]] bool includes(const OptionChange& change) const;
-    /// Sets `change.replaces` to all known changes of its option.
-    void supersede(OptionChange& change) const;
-    /// Returns a change that clears an option in force. All nodes create the same one.
-    [[nodiscard]] OptionChange clearing(const SiteOption& option) const;
+    /// Returns the OptionChange::replaces of a change that follows all known ones.
+    [[nodiscard]] std::map<std::string, std::int64_t> versions() const;
+    /// Returns a change that clears the option in force. All nodes create the same one.
+    [[nodiscard]] OptionChange clearing() const;
 
-    [[nodiscard]] std::vector<OptionChange> all() const;
-    [[nodiscard]] const InForce& in_force() const { return in_force_; }
-    /// Returns the options in force for the site's domain and port, on any path.
-    [[nodiscard]] std::ranges::subrange<InForce::const_iterator> on_host(const SiteKey& site) const;
-    [[nodiscard]] const OptionInForce* find(const SiteOption& option) const;
-
-    [[nodiscard]] bool is_full() const { return bytes_ > option_changes_bytes_max; }
-    /// Edits of further ordinary options may use only half of the space, which leaves room for
-    /// guards and for `set`.
-    [[nodiscard]] bool has_spare_room() const { return bytes_ < option_changes_bytes_max / 2; }
-    [[nodiscard]] std::uint64_t revision() const { return revision_; }
-    /// Identifies the set of changes. It is empty if there are none.
-    [[nodiscard]] std::string digest() const;
+    /// Returns the concurrent changes that nothing has replaced, the latest first.
+    [[nodiscard]] const std::vector<OptionChange>& latest() const { return latest_; }
+    [[nodiscard]] const OptionInForce* in_force() const { return result_ ? &*result_ : nullptr; }
+    /// Estimates the size of the changes as JSON.
+    [[nodiscard]] std::size_t bytes() const;
+    [[nodiscard]] std::uint64_t hash() const;
 
   private:
-    void add(const OptionChange& change);
-    void add_relays(const OptionChange& change);
-    void remove_cleared();
-    void subtract(const OptionChange& change);
-
-    std::map<SiteOption, std::vector<OptionChange>> latest_;  ///< Sorted by time, the latest first.
-    InForce in_force_;
-    std::size_t bytes_ = 0;
-    std::uint64_t digest_ = 0;
-    std::uint64_t revision_ = 0;
+    std::vector<OptionChange> latest_;
+    std::optional<OptionInForce> result_;
 };
 
 }  // namespace scrimp::service

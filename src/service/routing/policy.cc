@@ -17,20 +17,11 @@ namespace {
 /// The most items of the operator's list that a refusal quotes.
 constexpr std::size_t shown_max = 8;
 
-std::string name_text(Protocol protocol) {
-    return std::string(name_of(protocol));
-}
-
-std::string name_text(const PortRange& range) {
-    return port_range_text(range);
-}
-
-template <class T>
-std::string listed(const std::vector<T>& items) {
+template <class Item, class TextOf>
+std::string listed(const std::vector<Item>& items, TextOf text_of) {
     std::string text;
-    for (std::size_t i = 0; i < std::min(items.size(), shown_max); ++i) {
-        text += (i == 0 ? "" : ", ") + name_text(items[i]);
-    }
+    for (std::size_t i = 0; i < std::min(items.size(), shown_max); ++i)
+        text.append(i == 0 ? "" : ", ").append(text_of(items[i]));
     return items.size() > shown_max ? text + " and more" : text;
 }
 
@@ -188,46 +179,33 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                  device_networks, overrides, spoken, weights, maintenance_page, private_paths,
                  private_directories, engine_addresses] = policy;
     if (!protocols.empty() && std::ranges::count(protocols, application.protocol) == 0) {
-        return "protocol: " + name_text(application.protocol) +
-               " is not supported by this balancer; supported-protocols lists " + listed(protocols);
+        return "protocol: " + std::string(name_of(application.protocol)) +
+               " is not supported by this balancer; supported-protocols lists " +
+               listed(protocols, [](Protocol each) { return name_of(each); });
     }
     const bool listens = std::ranges::any_of(ports, [&](const PortRange& range) {
         return range.first <= application.listen_port && application.listen_port <= range.last;
     });
-    if (!ports.empty() && !listens) {
-        return RefusalCause(
-            RefusalKind::ListenPort,
-            std::to_string(application.listen_port) +
-                " is not supported by this balancer; supported-listen-ports lists " +
-                listed(ports));
-    }
+    const auto wrong_port = [&application](const std::string& reason) {
+        return RefusalCause(RefusalKind::ListenPort,
+                            std::to_string(application.listen_port) + " " + reason);
+    };
+    if (!ports.empty() && !listens)
+        return wrong_port("is not supported by this balancer; supported-listen-ports lists " +
+                          listed(ports, port_range_text));
     if (application.protocol == Protocol::Tcp &&
-        std::ranges::count(http_ports, application.listen_port) > 0) {
-        return RefusalCause(RefusalKind::ListenPort,
-                            std::to_string(application.listen_port) +
-                                " is used for HTTP on this balancer; tcp needs another port");
-    }
+        std::ranges::count(http_ports, application.listen_port) > 0)
+        return wrong_port("is used for HTTP on this balancer; tcp needs another port");
     if (application.options->plain_http == true && !http_ports.empty() &&
-        application.listen_port == http_ports.back()) {
-        return RefusalCause(RefusalKind::ListenPort,
-                            std::to_string(application.listen_port) +
-                                " has TLS on this balancer; plain-http needs another port");
-    }
+        application.listen_port == http_ports.back())
+        return wrong_port("has TLS on this balancer; plain-http needs another port");
     if (is_grpc(application.protocol) && port_without_grpc != 0 &&
-        is_plain(application, port_without_grpc)) {
-        return RefusalCause(
-            RefusalKind::ListenPort,
-            std::to_string(application.listen_port) +
-                " supports only HTTP/1.1 on this balancer; grpc needs another port");
-    }
+        is_plain(application, port_without_grpc))
+        return wrong_port("supports only HTTP/1.1 on this balancer; grpc needs another port");
     if (auto conflict = option_conflict(application)) return conflict;
     const bool needs_tls = passes_tls(application) || !application.options->client_ca.empty();
-    if (needs_tls && !http_ports.empty() && application.listen_port == http_ports.front()) {
-        return RefusalCause(
-            RefusalKind::ListenPort,
-            std::to_string(application.listen_port) +
-                " has no TLS on this balancer, which tls-passthrough and client-ca need");
-    }
+    if (needs_tls && !http_ports.empty() && application.listen_port == http_ports.front())
+        return wrong_port("has no TLS on this balancer, which tls-passthrough and client-ca need");
     if (passes_tls(application) && !passthrough_fault.empty()) {
         return "tls-passthrough: " + passthrough_fault;
     }

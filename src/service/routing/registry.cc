@@ -265,7 +265,7 @@ void Registry::handle_event(Instant now, const swim::MemberEvent& event) {
     const auto known = state.backends.find(profile.name);
     // A member that is new or confirmed now may have withdrawn something, even if it says nothing.
     const bool is_back = !gone && (known == state.backends.end() || !known->second.confirmed) &&
-                         !state.sites.empty();
+                         !state.sites.sites().empty();
     // Failovers depend on whether other balancers and former standbys are members.
     const bool affects_failovers =
         !state.failovers.empty() && (gone || known == state.backends.end());

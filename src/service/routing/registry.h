@@ -182,7 +182,7 @@ class Registry {
     /// the references that table() has returned.
     [[nodiscard]] std::shared_ptr<const RoutingTable> shared_table() const;
     [[nodiscard]] RoutingMemory memory() const;
-    [[nodiscard]] const OptionChanges& changes() const;
+    [[nodiscard]] const SiteMemory& changes() const;
     [[nodiscard]] const std::optional<LostGuards>& lost_guards() const;
     /// Returns the sites that reject all clients because of lost_guards().
     [[nodiscard]] const std::vector<std::string>& weakened_sites() const;

@@ -17,8 +17,9 @@ void Registry::State::settle_caches(RoutingTable& next, TableBuild& build) {
         });
     };
     const auto is_guarded = [this](const Application& application) {
-        return std::ranges::any_of(SiteKey::all_of(application),
-                                   [this](const SiteKey& site) { return sites.has_rule(site); });
+        return std::ranges::any_of(SiteKey::all_of(application), [this](const SiteKey& site) {
+            return sites.at(site).has_rule();
+        });
     };
     const auto is_away = [&](const Application& application) {
         return !lost_guards && is_vacant(application) && stays_public(next, application);
@@ -37,7 +38,7 @@ bool Registry::State::is_vacant(const Application& application) const {
 
 bool Registry::State::stays_public(const RoutingTable& next, const Application& application) const {
     std::vector<Application> parts = with_rules("", application);
-    if (auto changed = apply_changes({&application, 1}, sites.changes()))
+    if (auto changed = apply_changes({&application, 1}, sites))
         std::ranges::move(changed->applications, std::back_inserter(parts));
     return std::ranges::all_of(parts, [&](const Application& part) {
         const auto has_own_place = [&](const Domain& domain) {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/sorted.h"
-#include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/registry_state.h"
 #include "service/routing/route_index.h"
@@ -69,28 +68,28 @@ bool Registry::State::accept_changes() {
         const Announcement& announcement = backends.at(name).in_force();
         const bool is_balancer = backends.at(name).told.role == Role::LoadBalancer;
         std::erase_if(member.unaccepted, [&, &sender = name](const OptionChange& change) {
-            if (sites.changes().includes(change)) return true;
+            if (sites.at(change.option()).includes(change)) return true;
             const auto is_trusted = [&](const std::string& relay) {
                 return is_trusted_relay(relay, change.application);
             };
-            if (!may_announce(sender, change.application)) return false;
-            if (!change.relays.empty() && std::ranges::none_of(change.relays, is_trusted))
+            if (!may_announce(sender, change.application) ||
+                (!change.relays.empty() && std::ranges::none_of(change.relays, is_trusted)) ||
+                (!is_balancer && is_from_rival(change, announcement, routes)))
                 return false;
-            if (!is_balancer && is_from_rival(change, announcement, routes)) return false;
             accepted.emplace_back(change).relays.clear();
             return true;
         });
     }
-    return !accepted.empty() && sites.merge_changes(accepted);
+    return sites.merge(accepted);
 }
 
 void Registry::State::change_announcements() {
-    const std::uint64_t revision = sites.changes().revision();
     for (auto& [name, backend] : backends) {
-        if (std::exchange(backend.changes_revision, revision) == revision) continue;
+        if (std::exchange(backend.changes_hash, sites.changes_hash()) == sites.changes_hash())
+            continue;
         backend.changed.reset();
         member_changes[name].superseded.clear();
-        auto changed = apply_changes(backend.announced().applications, sites.changes());
+        auto changed = apply_changes(backend.announced().applications, sites);
         if (!changed || changed->applications == backend.announced().applications) continue;
         auto announcement = std::make_shared<Announcement>(backend.announced());
         announcement->applications = std::move(changed->applications);
@@ -116,10 +115,9 @@ void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
             shifts_at = std::min(shifts_at, overdue_at);
             continue;
         }
-        build.refusals.add(
-            backends.at(*each.member).shown_name, name.text(),
-            std::string("the balancer cannot fetch this machine's latest options; check that the "
-                        "gossip port is open for TCP in both directions"));
+        build.refusals.add(backends.at(*each.member).shown_name, name.text(),
+                           "the balancer cannot fetch this machine's latest options; check that "
+                           "the gossip port is open for TCP in both directions");
     }
     if (waiting.empty()) return;
     std::erase_if(next.routes, [&](const Route& route) {
@@ -129,55 +127,6 @@ void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
         return true;
     });
     sort_and_deduplicate(next.closed);
-}
-
-void Registry::State::end_changes() {
-    const OptionChanges& changes = sites.changes();
-    if (is_simulated || changes.in_force().empty()) return;
-    std::set<SiteKey> served;
-    const auto add = [&](const Application& application) {
-        for (SiteKey& site : SiteKey::all_of(application)) {
-            if (!changes.on_host(site).empty()) served.insert(std::move(site));
-        }
-    };
-    // A backend that is rejected or offline still has its sites.
-    for (const auto& [name, backend] : backends) {
-        std::ranges::for_each(backend.announced().applications, add);
-        std::ranges::for_each(backend.announced().misread, add);
-    }
-    const auto is_forgotten = [this](const std::string& member) {
-        return forgotten.contains(member);
-    };
-    sites.visit_sites([&](const SiteRecord& site, bool) {
-        if (site.members.empty() || !std::ranges::all_of(site.members, is_forgotten))
-            add(site.application);
-    });
-    std::vector<OptionChange> cleared;
-    for (const auto& [option, found] : changes.in_force()) {
-        SiteKey site = option.site;
-        if (found.change.is_inner) site.path = found.change.within;
-        // A file may be missing only for a moment, so its site must not lose a guard.
-        if (sites_with_changes.contains(site) && !served.contains(site) &&
-            !has_guard(found.change.value()))
-            cleared.push_back(changes.clearing(option));
-    }
-    sites_with_changes = std::move(served);
-    sites.merge_changes(cleared);
-}
-
-bool Registry::State::release_changes(std::string_view subject) {
-    RoutingTable announced;
-    for (const SiteMemory::Announced& each : admitted_applications())
-        announced.routes.push_back({*each.application, {}});
-    const RouteIndex index(announced);
-    std::vector<OptionChange> cleared;
-    for (const auto& [option, found] : sites.changes().in_force()) {
-        if (is_called(found.change.application, subject) &&
-            receiver_of_change(index, found.change) == nullptr) {
-            cleared.push_back(sites.changes().clearing(option));
-        }
-    }
-    return sites.merge_changes(cleared);
 }
 
 void Registry::handle_changes(Instant now, const std::string& member, const std::string& digest,
@@ -199,27 +148,30 @@ void Registry::handle_changes(Instant now, const std::string& member, const std:
 
 void Registry::handle_own_changes(Instant now, std::span<const OptionChange> changes) {
     advance(state_->latest, now);
-    if (state_->sites.merge_changes(changes)) state_->schedule_rebuild(now);
+    if (state_->sites.merge(changes)) state_->schedule_rebuild(now);
 }
 
 void Registry::expect_changes() {
     state_->exchanges_changes = true;
 }
 
-const OptionChanges& Registry::changes() const {
-    return state_->sites.changes();
+const SiteMemory& Registry::changes() const {
+    return state_->sites;
 }
 
 std::optional<std::vector<OptionChange>> Registry::changes_for(
     const std::string& member, const std::set<SiteKey>& hosts) const {
     const auto known = state_->backends.find(member);
     if (known == state_->backends.end() || !known->second.confirmed) return std::nullopt;
-    std::vector<OptionChange> all = changes().all();
-    std::erase_if(all, [&](const OptionChange& each) {
-        return !hosts.contains(each.option().site.host()) ||
-               !state_->may_announce(member, each.application);
-    });
-    return all;
+    std::vector<OptionChange> found;
+    for (const auto& [key, site] : changes().sites()) {
+        if (site.changes.empty() || !hosts.contains(key.host())) continue;
+        for (const auto& [option_key, option] : site.changes)
+            std::ranges::copy(option.latest(), std::back_inserter(found));
+    }
+    std::erase_if(found,
+                  [&](auto& each) { return !state_->may_announce(member, each.application); });
+    return found;
 }
 
 std::span<const SupersededOption> Registry::superseded(const std::string& member) const {
@@ -230,11 +182,17 @@ std::span<const SupersededOption> Registry::superseded(const std::string& member
 
 std::vector<FileValue> Registry::values_replaced_by(std::span<const OptionChange> changes) const {
     std::multimap<SiteKey, std::string> keys;
+    std::set<FileValue> values;
     for (const OptionChange& each : changes) {
-        if (each.source == ChangeSource::Set) keys.emplace(each.option().site, each.key);
+        if (each.source != ChangeSource::Set) continue;
+        const SiteKey& site = keys.emplace(each.site(), each.key)->first;
+        for (const auto& [key, rule] : state_->sites.at(site).rules) {
+            // If no machine has a withdrawn value any more, it may belong to an earlier site.
+            if (key == each.key && (!rule.is_withdrawn || !rule.holders.empty()))
+                values.insert(file_value(rule.application, {{{site.port, "", site.path}, key}}));
+        }
     }
     if (keys.empty()) return {};
-    std::set<FileValue> values;
     const auto add = [&](const Application& application) {
         for (const SiteKey& site : SiteKey::all_of(application)) {
             for (auto [at, end] = keys.equal_range(site); at != end; ++at)
@@ -247,14 +205,6 @@ std::vector<FileValue> Registry::values_replaced_by(std::span<const OptionChange
     }
     for (const FailoverRecord& each : state_->failovers.records())
         std::ranges::for_each(each.guards, add);
-    for (const RuleRecord& rule : state_->sites.records().rules) {
-        // No machine has this value any more, and it may belong to an earlier site.
-        if (rule.is_withdrawn && rule.holders.empty()) continue;
-        const SiteKey site = SiteKey::first_of(rule.application);
-        const auto [first, end] = keys.equal_range(site);
-        if (std::any_of(first, end, [&rule](const auto& each) { return each.second == rule.key; }))
-            values.insert(file_value(rule.application, {{{site.port, "", site.path}, rule.key}}));
-    }
     return {values.begin(), values.end()};
 }
 

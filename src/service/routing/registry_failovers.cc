@@ -3,32 +3,9 @@
 #include <algorithm>
 
 #include "base/strings.h"
-#include "service/application/access_control.h"
 #include "service/routing/registry_state.h"
 
 namespace scrimp::service {
-
-namespace {
-
-/// Returns true if the standbys guard exactly the same sites in the same way. The primary's guard
-/// for a whole site must then not limit a path that has its own.
-bool standbys_have(const std::vector<Application>& guards, const Application& place,
-                   std::span<const Failovers::Candidate> candidates) {
-    std::set<const Application*> missing;
-    for (const Application& each : guards) missing.insert(&each);
-    for (const Failovers::Candidate& each : candidates) {
-        const Application& standby = *each.application;
-        if (!is_same_service(standby, place)) continue;
-        const auto is_alike = [&standby](const Application& guard) {
-            return same_pool(guard, standby) && has_same_guard(*guard.options, *standby.options);
-        };
-        if (std::ranges::none_of(guards, is_alike)) return false;
-        std::erase_if(missing, [&](const Application* guard) { return is_alike(*guard); });
-    }
-    return missing.empty();
-}
-
-}  // namespace
 
 void Registry::State::settle_failovers(TableBuild& build) {
     // A simulation asks who could reach which backend, so it routes to both groups.
@@ -46,13 +23,10 @@ void Registry::State::settle_failovers(TableBuild& build) {
     failovers.set_incomplete(std::move(incomplete));
     failovers.update(latest, build.candidates, history.config().failback_delay, member_since);
     shifts_at = std::min(shifts_at, failovers.next_change());
-    build.builder.apply(failovers);
+    for (auto& claim : build.builder.claims()) failovers.adjust(*claim.application, claim.fitness);
     for (const FailoverRecord* const record : failovers.without_primary()) {
         const std::string& primary = build.names.emplace_back(printable(record->primary_member));
-        const std::vector<Application> guards =
-            effective_applications(record->guards, sites.changes());
-        if (standbys_have(guards, record->place, build.candidates)) continue;
-        for (const Application& each : guards) {
+        for (const Application& each : effective_applications(record->guards, sites)) {
             const Application& guarded = build.applications.emplace_back(each);
             // Unlike the rule of another backend that is gone, it also limits the standby's rules.
             for (const Application* const part : parts_of("", guarded, build)) {

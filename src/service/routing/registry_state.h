@@ -64,7 +64,6 @@ struct Registry::State {
     std::map<std::string, AnnouncedBackend> backends;  ///< By the unescaped member name.
     SiteMemory sites;
     std::map<std::string, MemberChanges> member_changes;
-    std::set<SiteKey> sites_with_changes;  ///< Those that had a backend in the latest table.
     Instant changes_awaited_until = Instant::min();  ///< The next table waits until this time.
     /// Set by expect_changes(). A library user that never fetches changes must not await them.
     bool exchanges_changes = false;
@@ -119,8 +118,7 @@ struct Registry::State {
     /// Remembers the sites that the member had, unless their application is in `after`.
     void remember_sites(const std::string& name, const AnnouncedBackend& before,
                         const std::vector<Application>& after);
-    [[nodiscard]] std::vector<SiteMemory::Announced> admitted_applications();
-    [[nodiscard]] SiteMemory::Present present(std::span<const SiteMemory::Announced> announced);
+    [[nodiscard]] SiteMemory::Present present();
     void collect(const std::string& name, const AnnouncedBackend& backend, TableBuild& build);
     void collect_application(const std::string& name, const AnnouncedBackend& backend,
                              const Application& application,
@@ -141,10 +139,6 @@ struct Registry::State {
     void change_announcements();
     void close_unfetched(RoutingTable& next, TableBuild& build,
                          std::span<const SiteMemory::Announced> announced);
-    /// Clears the changes of the sites that have lost their last backend, except for guards.
-    void end_changes();
-    /// Clears the changes of `subject` that no member's application receives.
-    bool release_changes(std::string_view subject);
 
     // registry_caches.cc
     void settle_caches(RoutingTable& next, TableBuild& build);

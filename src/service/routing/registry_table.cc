@@ -65,14 +65,14 @@ bool encloses(const Application& outer, const Application& inner, const Domain& 
 
 /// Rejects all clients of the sites whose concurrent changes leave nobody to allow. Announcements
 /// stay unchanged, because the balancer would remember that rejection as a guard of their backends.
-void close_conflicts(RoutingTable& table, const OptionChanges& changes) {
-    for (const auto& [option, found] : changes.in_force()) {
-        if (!found.rejects_everybody) continue;
+void close_conflicts(RoutingTable& table, const SiteMemory& sites) {
+    for (const OptionInForce* const found : sites.in_force()) {
+        if (!found->rejects_everybody) continue;
         const RouteIndex index(table);
-        const RouteMatcher* const receiver = receiver_of_change(index, found.change);
+        const RouteMatcher* const receiver = receiver_of_change(index, found->change);
         if (receiver == nullptr) continue;
         const Application& site = *receiver->application;
-        const std::string_view path = found.change.is_inner ? option.site.path : std::string_view();
+        const std::string path = found->change.is_inner ? found->change.site().path : "";
         for (Route& route : table.routes) {
             Application& each = route.application;
             if (each.name != site.name || port_key(each) != port_key(site)) continue;
@@ -110,31 +110,31 @@ void Registry::State::rebuild() {
         return known == backends.end() ? nullptr : &known->second.in_force();
     });
     shifts_at = history.next_change(latest);
-    const std::vector<SiteMemory::Announced> announced = admitted_applications();
-    const SiteMemory::Present now = present(announced);
+    const SiteMemory::Present now = present();
     sites.update(now);
-    if (now.catches_up_since && begun_at && !sites.empty()) {
+    if (now.catches_up_since && begun_at && !sites.sites().empty()) {
         shifts_at = std::min(shifts_at, *begun_at + catch_up_longest);
     }
     slow.begin_table(latest);
     TableBuild build{{policy, sites}};
     for (const auto& [name, backend] : backends) collect(name, backend, build);
     collect_remembered(build);
-    end_changes();
     settle_failovers(build);
-    for (const SiteHolder& winner : ties.winners()) build.builder.prefer(winner.place);
-    RoutingTable next =
-        build.builder.build(*table, history.config().on_all_unhealthy, build.refusals);
-    close_conflicts(next, sites.changes());
+    RoutingTable next = build.builder.build(*table, ties.winners(),
+                                            history.config().on_all_unhealthy, build.refusals);
+    close_conflicts(next, sites);
     if (lost_guards) {
-        weakened_sites =
-            close_weakened(next, served_before_loss, lost_guards->since, sites.changes());
+        weakened_sites = close_weakened(next, served_before_loss, lost_guards->since, sites);
     }
-    close_unfetched(next, build, announced);
-    settle_logins(next, build, announced);
+    close_unfetched(next, build, now.announced);
+    settle_logins(next, build, now.announced);
     for (Application& closed : next.closed) remove_foreign(foreign, closed);
     std::erase_if(next.closed, [](const Application& each) { return each.domains.empty(); });
-    sites.record_rules(now, next);
+    sites.record_rules(now, [&](const std::string& name, const Application& site) {
+        const std::vector<Application> parts = with_rules(name, site);
+        return has_place(next, parts.empty() ? site : parts.front(), site.domains.front());
+    });
+    for (const SiteKey& site : build.builder.relied_on()) sites.postpone_expiry(now.now, site);
     ties.update(now.now, next.routes, build.builder.refused());
     // Another application may have taken the whole domain.
     std::erase_if(vacant, [&next](const SiteRecord& site) {
@@ -145,8 +145,9 @@ void Registry::State::rebuild() {
     find_unused_rules(build.used_rules);
     report(build.refusals.take());
     next.has_closed_guards = std::ranges::any_of(next.closed, [this](const auto& place) {
-        return std::ranges::any_of(SiteKey::all_of(place),
-                                   [this](const SiteKey& site) { return sites.has_rule(site); });
+        return std::ranges::any_of(SiteKey::all_of(place), [this](const SiteKey& site) {
+            return sites.at(site).has_rule();
+        });
     });
     if (next.has_closed_guards == table->has_closed_guards && next.routes == table->routes &&
         next.closed == table->closed && next.offline == table->offline)
@@ -227,11 +228,10 @@ std::vector<Application> Registry::State::with_rules(const std::string& name,
             return announces_outer(*own);
         }
         // The application is only remembered, so any member may serve the site around it.
-        bool is_inner = std::ranges::any_of(backends, announces_outer);
-        sites.visit_sites([&](const SiteRecord& site, bool) {
-            is_inner = is_inner || is_outer(site.application);
-        });
-        return is_inner;
+        return std::ranges::any_of(backends, announces_outer) ||
+               std::ranges::any_of(sites.sites(), [&](const auto& each) {
+                   return each.second.is_vacant() && is_outer(each.second.vacancy->application);
+               });
     };
     return overridden(policy, name, application, former_names, used, is_inner_path);
 }
@@ -256,17 +256,18 @@ void Registry::State::remember_sites(const std::string& name, const AnnouncedBac
         for (const Application& application : *applications) {
             if (std::ranges::binary_search(after, application)) continue;
             const std::vector<Application> parts = with_rules(name, application);
-            SiteRecord record{place_of(application), known_at * versions_per_second, unix_now()};
+            const Options& options = *application.options;
+            const Options pages{.error_page = options.error_page,
+                                .maintenance_page = options.maintenance_page,
+                                .plain_http = options.plain_http};
+            SiteRecord record{place_with(application, pages),
+                              known_at * versions_per_second,
+                              unix_now(),
+                              false,
+                              {name}};
             std::erase_if(record.application.domains, [&](const Domain& domain) {
                 return !has_place(*table, parts.empty() ? application : parts.front(), domain);
             });
-            const Options& options = *application.options;
-            record.application.options =
-                SharedOptions(Options{.paths = options.paths,
-                                      .error_page = options.error_page,
-                                      .maintenance_page = options.maintenance_page,
-                                      .plain_http = options.plain_http});
-            record.members = {name};
             const Condition& condition = condition_of(announcement.conditions, application);
             if (condition.state == Availability::Maintenance) {
                 record.maintenance = words_of_reason(condition.reason);
@@ -276,24 +277,7 @@ void Registry::State::remember_sites(const std::string& name, const AnnouncedBac
     }
 }
 
-std::vector<SiteMemory::Announced> Registry::State::admitted_applications() {
-    std::vector<SiteMemory::Announced> admitted;
-    for (const auto& [name, backend] : backends) {
-        const AdmissionDecision decision = admission_of(name, backend);
-        if (decision.closed() || addresses.refusal(name)) continue;
-        const bool is_current = backend.confirmed && backend.complete;
-        for (const Application& each : backend.in_force().applications) {
-            if (!decision.refusal(each)) admitted.push_back({&name, &each, is_current, false});
-        }
-        for (const Application& each : backend.in_force().misread) {
-            if (decision.refusal(each)) continue;
-            admitted.push_back({&name, &each, is_current, refuses_everybody(*each.options)});
-        }
-    }
-    return admitted;
-}
-
-SiteMemory::Present Registry::State::present(std::span<const SiteMemory::Announced> announced) {
+SiteMemory::Present Registry::State::present() {
     const auto would_announce = [this](const std::string& name, const Application& application) {
         if (!may_announce(name, application) || addresses.refusal(name)) return false;
         const AnnouncedBackend& backend = backends.at(name);
@@ -306,13 +290,38 @@ SiteMemory::Present Registry::State::present(std::span<const SiteMemory::Announc
         return withdraws(backend, application) &&
                std::ranges::none_of(backend.in_force().applications, is_there);
     };
+    const auto guards_site = [this](const Application& site) {
+        return std::ranges::any_of(
+            with_rules("", site), [](const Application& each) { return has_guard(*each.options); });
+    };
     const bool catches_up = is_restored && (!begun_at || latest < *begun_at + catch_up_longest);
-    return {.now = unix_now(),
-            .announced = announced,
-            .catches_up_since = catches_up ? std::optional(remembered_at) : std::nullopt,
-            .is_member = [this](const std::string& name) { return backends.contains(name); },
-            .would_announce = would_announce,
-            .guards_name = [this](const std::string& name) { return sets_guard(policy, name); }};
+    SiteMemory::Present now{
+        .now = unix_now(),
+        .catches_up_since = catches_up ? std::optional(remembered_at) : std::nullopt,
+        .forgotten = forgotten,
+        .is_member = [this](const std::string& name) { return backends.contains(name); },
+        .would_announce = would_announce,
+        .guards_name = [this](const std::string& name) { return sets_guard(policy, name); },
+        .guards_site = guards_site};
+    for (const auto& [name, backend] : backends) {
+        const AdmissionDecision decision = admission_of(name, backend);
+        const bool is_rejected = decision.closed() || addresses.refusal(name);
+        const Announcement& announcement = backend.in_force();
+        for (const auto* const list : {&announcement.applications, &announcement.misread}) {
+            const bool is_misread = list == &announcement.misread;
+            for (const Application& each : *list) {
+                if (!is_rejected && !decision.refusal(each)) {
+                    now.announced.push_back({&name, &each, backend.confirmed && backend.complete,
+                                             is_misread && refuses_everybody(*each.options),
+                                             is_misread ? nullptr : parent_path(each, *list)});
+                } else if (sites.changes_hash() != 0) {
+                    for (SiteKey& site : SiteKey::all_of(each))
+                        now.rejected.insert(std::move(site));
+                }
+            }
+        }
+    }
+    return now;
 }
 
 /// Adds a member's applications and refusals. An application that is not admitted claims nothing.
@@ -395,7 +404,7 @@ void Registry::State::collect_application(const std::string& name, const Announc
             routed = &build.applications.emplace_back(std::move(rest));
         }
     }
-    if (is_simulated) return build.builder.add(*routed, member, endpoint, Fitness{});
+    if (is_simulated) return build.builder.add({routed, &member, endpoint, {}});
     const bool is_slow = has_timed_out(counts) && keeps_as_slow(name, application, endpoint);
     if (is_slow) counts = {};
     const Observation seen = history.observe(latest, name, text, endpoint);
@@ -414,7 +423,7 @@ void Registry::State::collect_application(const std::string& name, const Announc
         {routed, &name, prospect, fitness.damped, endpoint.ip != backend.endpoint.ip});
     fitness.can_hold =
         is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
-    build.builder.add(*routed, member, endpoint, fitness);
+    build.builder.add({routed, &member, endpoint, fitness});
     build.targets.push_back({routed, &member, endpoint, cache_health(counts, fitness.state)});
 }
 
@@ -429,13 +438,12 @@ bool Registry::State::keeps_as_slow(const std::string& name, const Application& 
 
 /// Closes the sites without a backend, and adds the rules that fill gaps.
 void Registry::State::collect_remembered(TableBuild& build) {
-    const auto is_guarded = [this](const Application& site) {
-        return std::ranges::any_of(
-            with_rules("", site), [](const Application& each) { return has_guard(*each.options); });
-    };
-    sites.forget(unix_now(), forgotten, is_guarded);
     vacant.clear();
-    sites.visit_sites([&](const SiteRecord& remembered, bool has_rule) {
+    std::optional<std::int64_t> oldest;
+    for (const auto& [key, state] : sites.sites()) {
+        if (state.vacancy) oldest = std::min(oldest.value_or(INT64_MAX), state.vacancy->since);
+        if (!state.is_vacant()) continue;
+        const SiteRecord& remembered = *state.vacancy;
         SiteRecord& site = vacant.emplace_back(remembered);
         site.application = *parts_of("", remembered.application, build).front();
         for (std::string& member : site.members) {
@@ -447,21 +455,21 @@ void Registry::State::collect_remembered(TableBuild& build) {
         const std::string& page =
             options.maintenance_page.empty() ? policy.maintenance_page : options.maintenance_page;
         if (site.maintenance && !page.empty()) options.error_page = page;
-        const bool guarded = has_rule || has_guard(options);
+        const bool guarded = state.has_rule() || has_guard(options);
         Application& closed = build.applications.emplace_back(site.application);
         closed.options = SharedOptions(std::move(options));
         build.builder.add_unrouted(
             {{&closed, &build.names.emplace_back(), true}, guarded, RouteBuilder::Say::First});
-    });
+    }
     sites.visit_gaps([&](const RuleRecord& rule) {
         const std::string& member = build.names.emplace_back(
             rule.holders.empty() ? "an earlier backend" : printable(rule.holders.begin()->first));
         build.builder.add_gap_rule({parts_of("", rule.application, build).front(), &member, true,
-                                    rule.key != unreadable_rule});
+                                    rule.key != unreadable_rule, rule.is_shadowed});
     });
-    if (const auto expiry = sites.next_expiry()) {
-        const std::int64_t wait =
-            std::clamp(*expiry - unix_now(), look_seconds_min, look_seconds_max);
+    if (oldest) {
+        const std::int64_t wait = std::clamp(*oldest + site_keep_seconds - unix_now(),
+                                             look_seconds_min, look_seconds_max);
         shifts_at = std::min(shifts_at, latest + std::chrono::seconds{wait});
     }
 }
@@ -485,9 +493,7 @@ bool Registry::release(Instant now, std::string_view subject) {
     if (state.rebuild_at != never) state.rebuild();
     const bool any_failover = state.failovers.release(
         [subject](const FailoverRecord& each) { return is_called(each.place, subject); });
-    const bool any_change = state.release_changes(subject);
-    const bool any_remembered =
-        state.sites.release(state.unix_now(), subject) || any_failover || any_change;
+    const bool any_remembered = state.sites.release(state.unix_now(), subject) || any_failover;
     const std::vector<Application> before = state.table->closed;
     const auto is_released = [subject](const Application& each) {
         return is_called(each, subject);
@@ -536,12 +542,13 @@ std::vector<Application> Registry::handle_records(Instant now, const std::string
     if (const auto peer = state.backends.find(balancer);
         peer != state.backends.end() && peer->second.told.changes.empty()) {
         std::erase_if(records.rules, [this](const RuleRecord& rule) {
-            return !changes().on_host(SiteKey::first_of(rule.application)).empty();
+            return !changes().in_force(SiteKey::first_of(rule.application)).empty();
         });
     }
     // A change that is still due must get its version before the peer's records are compared.
     if (state.rebuild_at != never) state.rebuild();
-    if (state.sites.merge(records, state.present({}).is_member)) state.schedule_rebuild(now);
+    const auto is_member = [this](const std::string& name) { return knows(name); };
+    if (state.sites.merge(records, is_member)) state.schedule_rebuild(now);
     return refused;
 }
 
@@ -666,14 +673,7 @@ std::vector<Application> Registry::guarded_closed() const {
     });
     for (Application& site : sites) {
         Options options{.paths = site.options->paths};
-        std::vector<const StandingGuard*> all = guards.on(site);
-        // A path with options of its own has those of the site around it already.
-        const auto is_around = [&site](const StandingGuard* each) {
-            return !is_at(*each->application, site.listen_port, site.domains.front(),
-                          paths_of(site).front());
-        };
-        if (!std::ranges::all_of(all, is_around)) std::erase_if(all, is_around);
-        enforce(options, all);
+        enforce(options, guards.on(site));
         site.options = SharedOptions(std::move(options));
     }
     return sites;

@@ -20,7 +20,6 @@
 #include "service/application/local.h"
 #include "service/routing/places.h"
 #include "service/routing/site_caches.h"
-#include "service/routing/ties.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {
@@ -32,14 +31,13 @@ using Claim = RouteBuilder::Claim;
 struct Pool {
     const Application* application;  ///< It has the places that the pool competes for.
     std::span<const Claim> claims;
-    const Route* incumbent;  ///< The current route of its first domain, or null.
 };
 
 /// The places of one application that the same backends serve.
 struct Share {
     Application application;    ///< As the strongest pool announces it, with these places only.
     std::vector<Claim> claims;  ///< Sorted by is_before().
-    const Route* incumbent = nullptr;
+    const Route* incumbent = nullptr;  ///< See held_route().
 };
 
 /// Gives each (port, domain, path) to the first application that takes it. TCP and UDP requests
@@ -74,10 +72,10 @@ class PlaceTable {
         }
         // An application without paths needs its domains whole.
         const SiteKey host = SiteKey::of(application, domain, "");
-        for (auto at = places_.lower_bound(host); is_on(at, host); ++at) {
-            const Application& holder = *at->second.application;
-            if (has_paths(application) && has_paths(holder)) break;
-            if (!is_same_service(holder, application))
+        for (auto at = places_.lower_bound(host); at != places_.end(); ++at) {
+            const Application& other = *at->second.application;
+            if (!at->first.has_host_of(host) || (has_paths(application) && has_paths(other))) break;
+            if (!is_same_service(other, application))
                 return rejection(at->second, application, domain, "");
         }
         for (const std::string& path : application.options->paths) {
@@ -88,11 +86,16 @@ class PlaceTable {
         return std::nullopt;
     }
 
+    [[nodiscard]] const Application* holder(const SiteKey& site) const {
+        const auto found = places_.find(site);
+        return found == places_.end() ? nullptr : found->second.application;
+    }
+
     /// Whether an application has the whole domain or the whole port.
     [[nodiscard]] bool is_taken(const Application& application, const Domain& domain) const {
-        const auto whole = places_.find(SiteKey::of(application, domain, ""));
+        const Application* const whole = holder(SiteKey::of(application, domain, ""));
         return places_.contains({port_key(application)}) ||
-               (whole != places_.end() && !has_paths(*whole->second.application));
+               (whole != nullptr && !has_paths(*whole));
     }
 
     /// Whether each of the application's paths in the domain has a holder.
@@ -103,31 +106,22 @@ class PlaceTable {
     }
 
   private:
-    using Places = std::map<SiteKey, Pool>;
-
     static bool has_paths(const Application& each) { return !each.options->paths.empty(); }
 
-    [[nodiscard]] bool is_on(Places::const_iterator at, const SiteKey& host) const {
-        return at != places_.end() && at->first.has_host_of(host);
-    }
-
     /// `path` is empty if either application needs the whole domain.
-    static RefusalCause rejection(const Pool& holder, const Application& application,
+    static RefusalCause rejection(const Pool& rival, const Application& application,
                                   const Domain& domain, std::string_view path) {
-        const Application& other = *holder.application;
-        const std::string& member = *holder.claims.front().member_name;
+        const Application& other = *rival.application;
+        const std::string& member = *rival.claims.front().member_name;
         const std::string place = fmt::format("'{}' on port {}", domain.text(), other.listen_port);
-        if (other.name == application.name && other.protocol != application.protocol) {
-            return fmt::format(
-                "protocol: {} here, {} as {} announces; {} can have only one protocol, so use the "
-                "same on all backends",
-                name_of(application.protocol), name_of(other.protocol), member, place);
-        }
         if (other.name == application.name) {
+            const bool is_protocol = other.protocol != application.protocol;
             return fmt::format(
-                "{}: differs from what {} announces; {} can have only one setting, so use the same "
-                "on all backends",
-                option_key::proxy_protocol, member, place);
+                "{} {} announces; {} can have only one {}, so use the same on all backends",
+                is_protocol ? fmt::format("protocol: {} here, {} as", name_of(application.protocol),
+                                          name_of(other.protocol))
+                            : "proxy-protocol: differs from what",
+                member, place, is_protocol ? "protocol" : "setting");
         }
         const std::string held = fmt::format("{} is held by '{}'", place, other.name.text());
         const auto advice = [](const std::string& which) {
@@ -141,7 +135,7 @@ class PlaceTable {
                 has_paths(other) ? held + ", which routes by path" + advice("this") : held};
     }
 
-    Places places_;
+    std::map<SiteKey, Pool> places_;
     std::map<std::uint32_t, const Application*> ports_;  ///< The first application on each port.
 };
 
@@ -173,7 +167,7 @@ bool is_before(const Claim& a, const Claim& b) {
 
 /// Groups the claims into pools, and sorts those by their strength (service/routing/registry.h).
 std::vector<Pool> ranked_pools(std::vector<Claim>& claims, std::span<const Route> held,
-                               std::span<const Application* const> preferred) {
+                               std::span<const SiteHolder> preferred) {
     const auto order_of = [](const Claim& a, const Claim& b) {
         // Most claims of one application point to the same object.
         return a.application == b.application ? std::strong_ordering::equal
@@ -187,20 +181,20 @@ std::vector<Pool> ranked_pools(std::vector<Claim>& claims, std::span<const Route
     for (auto first = claims.cbegin(), last = first; first != claims.cend(); first = last) {
         while (last != claims.cend() && order_of(*last, *first) == 0) ++last;
         const Application& claimed = *first->application;
-        const bool is_preferred = std::ranges::any_of(preferred, [&](const Application* place) {
-            return place->name == claimed.name && claims_overlap(*place, claimed);
+        const bool is_preferred = std::ranges::any_of(preferred, [&](const SiteHolder& each) {
+            return each.place.name == claimed.name && claims_overlap(each.place, claimed);
         });
-        const Pool pool{&claimed, {first, last}, held_route(held, claimed)};
         ranking.insert({{std::count_if(first, last, is_settled), last - first, is_preferred,
-                         is_held(held, claimed), pool.incumbent != nullptr},
-                        pool});
+                         is_held(held, claimed), held_route(held, claimed) != nullptr},
+                        {&claimed, {first, last}}});
     }
     const auto pools = std::views::values(ranking);
     return {pools.begin(), pools.end()};
 }
 
-Share whole_share(const Pool& pool) {
-    return {*pool.application, {pool.claims.begin(), pool.claims.end()}, pool.incumbent};
+Share whole_share(const Pool& pool, std::span<const Route> held) {
+    const Application& site = *pool.application;
+    return {site, {pool.claims.begin(), pool.claims.end()}, held_route(held, site)};
 }
 
 /// The options that most settled backends announce, then those in force, then the first in sort
@@ -298,7 +292,7 @@ void keep_closest_claims(Share& share) {
 /// domain is added host by host, the old domains have more backends than the new one. A backend
 /// serves a path if it announces it or one around it.
 std::vector<Share> shares_of(std::span<const Pool> pools, std::span<const Route> held) {
-    if (pools.size() == 1) return {whole_share(pools.front())};
+    if (pools.size() == 1) return {whole_share(pools.front(), held)};
     using Serving = std::set<const Pool*>;
     // All pools of a TCP or UDP application have the same place, which is the port.
     const bool is_port = is_stream(pools.front().application->protocol);
@@ -400,21 +394,23 @@ std::string dispute(const Claim& claim, const std::array<Claim, 2>& sides,
         if (!each->is_gone) return text(*each->application, *each->member_name);
         Options filled = own;
         enforce(filled, {each});
-        if (has_same_guard(own, filled)) continue;
+        const auto keys = each->is_shadowed ? weaker_rules(own, *each->application->options)
+                                            : guard_difference(own, filled);
+        if (keys.empty()) continue;
         return fmt::format(
             "{}: the rule of {}, which no longer serves the site, still applies; set the key here, "
             "or drop that rule on a balancer: scrimplb release {}{}",
-            guard_difference(own, filled).front(), *each->member_name,
-            each->application->domains.front().text(), paths_of(*each->application).front());
+            keys.front(), *each->member_name, each->application->domains.front().text(),
+            paths_of(*each->application).front());
     }
     return "";
 }
 
 /// Adds the guards of announcements without a route. Returns false if this balancer cannot enforce
 /// them.
-bool add_standing_guards(Application& routed, const Share& share, const StandingGuards& standing,
+bool add_standing_guards(Application& routed, const Share& share,
+                         const std::vector<const StandingGuard*>& others,
                          const RoutingPolicy& policy, RefusalList& sheet) {
-    const std::vector<const StandingGuard*> others = standing.on(routed);
     if (!others.empty())
         routed.options = routed.options.edited([&](Options& each) { enforce(each, others); });
     const Claim& first = share.claims.front();
@@ -532,48 +528,38 @@ void close_unrouted(RoutingTable& table, const RouteBuilder::Unrouted& unrouted,
     // Its announcement ends the record of a site without a backend, but must not open the site.
     for (Application& site : split_by_site(place_of(application))) {
         const Domain& domain = site.domains.front();
-        if (sites.has_rule(SiteKey::first_of(site)) && !allotment.holds_all(site, domain) &&
+        if (sites.at(SiteKey::first_of(site)).has_rule() && !allotment.holds_all(site, domain) &&
             !std::ranges::binary_search(closed.domains, domain))
             table.closed.push_back(std::move(site));
     }
 }
 
-/// Closes the routes for which `cause_of` returns a cause.
-template <class CauseOf>
-void close_routes(RoutingTable& table, RefusalList& sheet, CauseOf cause_of) {
-    std::erase_if(table.routes, [&](const Route& route) {
-        const std::optional<RefusalCause> cause = cause_of(route.application);
-        if (!cause) return false;
-        for (const Upstream& upstream : route.upstreams) {
-            sheet.add(upstream.member_name, route.application.name.text(), *cause);
-        }
-        table.closed.push_back(place_of(route.application));
-        return true;
-    });
-}
-
-/// No port has both TLS and plain HTTP. It stays as it is in `held` while a route wants that; a new
-/// one gets TLS.
-void close_mixed_ports(RoutingTable& table, const RoutingTable& held, std::uint16_t http_port,
+/// Closes the routes whose merged options conflict. No port has both TLS and plain HTTP either: it
+/// stays as it is in `held` while a route needs that, and a new port uses TLS.
+void close_conflicting(RoutingTable& table, const RoutingTable& held, std::uint16_t http_port,
                        RefusalList& sheet) {
-    std::map<std::uint16_t, std::set<bool>> kinds;
+    std::set<std::pair<std::uint16_t, bool>> kinds;
     for (const Route& route : table.routes) {
-        if (!is_stream(route.application.protocol))
-            kinds[route.application.listen_port].insert(is_plain(route.application, http_port));
+        if (!is_stream(route.application.protocol) && !option_conflict(route.application))
+            kinds.emplace(route.application.listen_port, is_plain(route.application, http_port));
     }
-    std::erase_if(kinds, [](const auto& each) { return each.second.size() == 1; });
-    if (kinds.empty()) return;
     const std::set<std::uint16_t> were_plain = plain_ports(held, http_port);
-    close_routes(table, sheet, [&](const Application& application) -> std::optional<RefusalCause> {
-        const std::uint16_t port = application.listen_port;
-        const bool plain = is_plain(application, http_port);
-        if (is_stream(application.protocol) || !kinds.contains(port) ||
-            plain == were_plain.contains(port))
-            return std::nullopt;
-        return RefusalCause(
-            RefusalKind::ListenPort,
-            std::to_string(port) + " has sites " + (plain ? "with" : "without") +
-                " TLS, and all sites of a port must have the same plain-http setting");
+    std::erase_if(table.routes, [&](const Route& route) {
+        const Application& site = route.application;
+        const bool plain = is_plain(site, http_port);
+        std::optional<RefusalCause> cause = option_conflict(site);
+        if (!cause && !is_stream(site.protocol) && kinds.contains({site.listen_port, !plain}) &&
+            plain != were_plain.contains(site.listen_port)) {
+            cause.emplace(
+                RefusalKind::ListenPort,
+                std::to_string(site.listen_port) + " has sites " + (plain ? "with" : "without") +
+                    " TLS, and all sites of a port must have the same plain-http setting");
+        }
+        if (!cause) return false;
+        for (const Upstream& each : route.upstreams)
+            sheet.add(each.member_name, site.name.text(), *cause);
+        table.closed.push_back(place_of(site));
+        return true;
     });
 }
 
@@ -594,63 +580,39 @@ bool is_held(std::span<const Route> held, const Application& application) {
 void RefusalList::add(const std::string& member_name, std::string_view application,
                       const RefusalCause& cause, bool is_served) {
     Page& page = pages_[member_name];
-    Refusal refusal{member_name, std::string(application), cause.reason, is_served, cause.kind};
-    const auto place = std::ranges::lower_bound(page.first, refusal);
-    if (place != page.first.end() && *place == refusal) return;
-    page.first.insert(place, std::move(refusal));
+    page.first.insert({member_name, std::string(application), cause.reason, is_served, cause.kind});
     if (page.first.size() <= refusals_per_member_max) return;
-    page.first.pop_back();
+    page.first.erase(std::prev(page.first.end()));
     ++page.left_out;
 }
 
 std::vector<Refusal> RefusalList::take() {
     std::vector<Refusal> all;
-    for (auto& [member_name, page] : pages_) {
-        if (page.left_out > 0) {
-            const std::string count = std::to_string(page.left_out + 1);
-            page.first.back() = {member_name, "others",
-                                 count + " more applications are not routed"};
-        }
-        std::ranges::move(page.first, std::back_inserter(all));
+    for (const auto& [member_name, page] : std::exchange(pages_, {})) {
+        all.insert(all.end(), page.first.begin(), page.first.end());
+        if (page.left_out == 0) continue;
+        all.back() = {member_name, "others",
+                      fmt::format("{} more applications are not routed", page.left_out + 1)};
     }
-    pages_.clear();
     std::ranges::sort(all);
     return all;
 }
 
-void RouteBuilder::apply(const Failovers& failovers) {
-    for (Claim& claim : claims_) failovers.adjust(*claim.application, claim.fitness);
-}
-
-StandingGuards RouteBuilder::standing_guards(const RoutingTable& held) const {
-    StandingGuards standing;
-    for (const auto& [guard, guarded, say] : unrouted_) {
-        if (!guarded || say == Say::None || guard.is_gone) continue;
-        std::vector<Domain> had = guard.application->domains;
-        std::erase_if(had, [&](const Domain& domain) {
-            return !has_place(held, *guard.application, domain);
-        });
-        standing.add(guard, had);
-    }
-    for (const StandingGuard& rule : gap_rules_) standing.add(rule, rule.application->domains);
-    return standing;
-}
-
-RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
-                                 RefusalList& sheet) {
+RoutingTable RouteBuilder::build(const RoutingTable& held, std::span<const SiteHolder> preferred,
+                                 OnAllUnhealthy on_all_unhealthy, RefusalList& sheet) {
     PlaceTable allotment;
     std::deque<Application> parts;  // These have only some of their pools' domains.
     const auto is_less = [](const Application* a, const Application* b) {
         return service_order(*a, *b) < 0;
     };
     std::map<const Application*, std::vector<Pool>, decltype(is_less)> winners(is_less);
-    const std::vector<Pool> ranked = ranked_pools(claims_, held.routes, preferred_);
+    const std::vector<Pool> ranked = ranked_pools(claims_, held.routes, preferred);
     for (Pool pool : ranked) {
         if (const auto reason = allotment.take(pool)) {
             for (const Claim& claim : pool.claims)
                 sheet.add(*claim.member_name, pool.application->name.text(), *reason);
             Application& lost = refused_.emplace_back(*pool.application);
-            const SharedOptions voted = voted_options(whole_share(pool));
+            const SharedOptions voted = voted_options(whole_share(pool, held.routes));
             if (has_guard(*voted)) lost.options = voted;
             add_unrouted(
                 {{&lost, pool.claims.front().member_name}, has_guard(*voted), Say::Second});
@@ -666,14 +628,31 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
         }
         winners[pool.application].push_back(pool);
     }
-    const StandingGuards standing = standing_guards(held);
+    StandingGuards standing;
+    for (const auto& [guard, guarded, say] : unrouted_) {
+        if (!guarded || say == Say::None || guard.is_gone) continue;
+        const Application& site = *guard.application;
+        std::vector<Domain> had = site.domains;
+        std::erase_if(had, [&](const Domain& domain) { return !has_place(held, site, domain); });
+        standing.add(guard, had);
+    }
+    for (StandingGuard rule : gap_rules_) {
+        rule.successor = allotment.holder(SiteKey::first_of(*rule.application));
+        standing.add(rule, rule.application->domains);
+    }
     RoutingTable table;
     table.routes.reserve(ranked.size());
     for (const auto& [application, pools] : winners) {
         for (const Share& share : shares_of(pools, held.routes)) {
             Route route{merged_application(share), {}};
             route.has_own_targets = std::ranges::any_of(share.claims, &Claim::only_guards);
-            if (add_standing_guards(route.application, share, standing, policy_, sheet))
+            const std::vector<const StandingGuard*> guards = standing.on(route.application);
+            for (const StandingGuard* const each : guards) {
+                const Application& site = *each->application;
+                if (!missing_guards(*route.application.options, *site.options).empty())
+                    relied_on_.insert(SiteKey::first_of(site));
+            }
+            if (add_standing_guards(route.application, share, guards, policy_, sheet))
                 choose_upstreams(route, share, on_all_unhealthy, sheet);
             if (route.upstreams.empty()) {
                 close_empty_route(table, route, share, policy_);
@@ -684,11 +663,7 @@ RoutingTable RouteBuilder::build(const RoutingTable& held, OnAllUnhealthy on_all
     }
     for (const Unrouted& each : unrouted_) close_unrouted(table, each, allotment, held, sites_);
     std::ranges::sort(table.routes, {}, &Route::application);
-    // The guard of another backend may not go with a site's options.
-    close_routes(table, sheet, option_conflict);
-    close_mixed_ports(table, held,
-                      policy_.http_ports.empty() ? std::uint16_t{} : policy_.http_ports.front(),
-                      sheet);
+    close_conflicting(table, held, policy_.http_ports.empty() ? 0 : policy_.http_ports[0], sheet);
     sort_and_deduplicate(table.closed);
     return table;
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,12 +16,12 @@
 
 #include "base/endpoint.h"
 #include "service/application/application.h"
-#include "service/routing/failovers.h"
 #include "service/routing/guards.h"
 #include "service/routing/policy.h"
 #include "service/routing/refusal.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_memory.h"
+#include "service/routing/ties.h"
 #include "service/routing/upstream_history.h"
 
 namespace scrimp::service {
@@ -39,7 +40,7 @@ class RefusalList {
 
   private:
     struct Page {
-        std::vector<Refusal> first;  ///< Sorted, unique.
+        std::set<Refusal> first;
         std::size_t left_out = 0;
     };
     std::map<std::string, Page> pages_;
@@ -47,7 +48,7 @@ class RefusalList {
 
 class RouteBuilder {
   public:
-    /// One application of one backend.
+    /// One application of one backend, which answers at `endpoint`.
     struct Claim {
         const Application* application;
         const std::string* member_name;
@@ -73,38 +74,33 @@ class RouteBuilder {
     /// The arguments must outlive the builder.
     RouteBuilder(const RoutingPolicy& policy, const SiteMemory& sites)
         : policy_(policy), sites_(sites) {}
-    /// Adds one application of one backend, which answers at `endpoint`. The application and the
-    /// name must outlive the builder.
-    void add(const Application& application, const std::string& member_name,
-             const Endpoint& endpoint, const Fitness& fitness) {
-        claims_.push_back({&application, &member_name, endpoint, fitness});
-    }
-    /// Keeps the backends in reserve from getting requests. Call after the last add().
-    void apply(const Failovers& failovers);
+    /// The application and the name must outlive the builder.
+    void add(const Claim& claim) { claims_.push_back(claim); }
+    /// Failovers::adjust() may modify these before build().
+    [[nodiscard]] std::span<Claim> claims() { return claims_; }
     /// Closes the application's places, except those that another application has.
     void add_unrouted(const Unrouted& unrouted) { unrouted_.push_back(unrouted); }
     /// Adds a remembered rule. It closes nothing.
     void add_gap_rule(const StandingGuard& rule) { gap_rules_.push_back(rule); }
-    /// The application of this name wins ties for these places. `place` must outlive the builder.
-    void prefer(const Application& place) { preferred_.push_back(&place); }
     /// After build(): the applications that have lost a claim, with the guards of all backends.
     [[nodiscard]] const std::deque<Application>& refused() const { return refused_; }
+    /// After build(): the sites whose guards a route has only through a StandingGuard.
+    [[nodiscard]] const std::set<SiteKey>& relied_on() const { return relied_on_; }
     /// Gives routes to the applications that win their names and places and have a backend to send
     /// traffic to, and closes the places of the others. The result is sorted. `held` is the current
-    /// table; `sheet` collects the refusals. `offline` is the input for SiteCaches::update().
-    [[nodiscard]] RoutingTable build(const RoutingTable& held, OnAllUnhealthy on_all_unhealthy,
-                                     RefusalList& sheet);
+    /// table, and `preferred` win ties. `offline` is the input for SiteCaches::update().
+    [[nodiscard]] RoutingTable build(const RoutingTable& held,
+                                     std::span<const SiteHolder> preferred,
+                                     OnAllUnhealthy on_all_unhealthy, RefusalList& sheet);
 
   private:
-    [[nodiscard]] StandingGuards standing_guards(const RoutingTable& held) const;
-
     const RoutingPolicy& policy_;
     const SiteMemory& sites_;
     std::vector<Claim> claims_;
     std::vector<Unrouted> unrouted_;
     std::vector<StandingGuard> gap_rules_;
-    std::vector<const Application*> preferred_;
     std::deque<Application> refused_;
+    std::set<SiteKey> relied_on_;
 };
 
 // Canary shares become weights, which every proxy supports. So generators need no code for

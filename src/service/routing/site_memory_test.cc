@@ -10,15 +10,14 @@ namespace {
 /// Builds a table while b2 is the only member, and announces `application`.
 void hear_b2(SiteMemory& memory, const Application& application, bool is_current) {
     const std::string member = "b2";
-    const SiteMemory::Announced announced{&member, &application, is_current, false};
     const SiteMemory::Present present{
         .now = 100,
-        .announced = {&announced, 1},
+        .announced = {{&member, &application, is_current, false}},
         .is_member = [&member](const std::string& name) { return name == member; },
         .would_announce = [](const std::string&, const Application&) { return false; },
         .guards_name = [](const std::string&) { return false; }};
     memory.update(present);
-    memory.record_rules(present, {.routes = {{application, {}}}});
+    memory.record_rules(present, [](const std::string&, const Application&) { return true; });
 }
 
 TEST(SiteMemory, takes_no_remembered_announcement_for_newer_than_the_record_of_a_peer) {
@@ -87,7 +86,8 @@ TEST(SiteMemory, evicts_the_oldest_unguarded_sites_when_machines_keep_changing) 
         const std::string name = "spot" + std::to_string(second);
         memory.add({site_of(name + ".example"), second, second, false, {name}});
     }
-    for (const Application& site : guarded) EXPECT_TRUE(memory.has_rule(SiteKey::first_of(site)));
+    for (const Application& site : guarded)
+        EXPECT_TRUE(memory.at(SiteKey::first_of(site)).has_rule());
     const std::vector<SiteRecord> kept = memory.records().sites;
     EXPECT_LE(kept.size(), remembered_sites_max);
     EXPECT_GT(kept.size(), remembered_sites_max - 1000);

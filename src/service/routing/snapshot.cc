@@ -13,7 +13,6 @@
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/routing/cache_records.h"
-#include "service/routing/change_records.h"
 #include "service/routing/places.h"
 #include "service/routing/site_records.h"
 #include "swim/types.h"

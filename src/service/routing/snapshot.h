@@ -28,7 +28,7 @@
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
 #include "service/routing/change_recorder.h"
-#include "service/routing/failover_record.h"
+#include "service/routing/failovers.h"
 #include "service/routing/lost_guards.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_caches.h"

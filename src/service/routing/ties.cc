@@ -5,16 +5,9 @@
 #include <tuple>
 
 #include "service/routing/places.h"
-#include "service/routing/site_records.h"
-#include "text/json_fields.h"
+#include "service/routing/site_key.h"
 
 namespace scrimp::service {
-namespace {
-
-/// Each is compared with each of a peer's. Further ties stay as each balancer has decided them.
-constexpr std::size_t site_holders_max = 32;
-
-}  // namespace
 
 bool claims_overlap(const Application& a, const Application& b) {
     if (port_key(a) != port_key(b)) return false;
@@ -75,23 +68,6 @@ bool Ties::merge(const std::vector<SiteHolder>& theirs) {
         if (has_rival && is_first) winners_.push_back(their);
     }
     return !winners_.empty();
-}
-
-void write_holders(Json& object, const std::vector<SiteHolder>& holders) {
-    for (const auto& [place, since] : holders) {
-        object["holders"].emplace_back(application_json(place))["since"] = since;
-    }
-}
-
-std::vector<SiteHolder> read_holders(const Json& object) {
-    std::vector<SiteHolder> holders;
-    for (const Json& entry : list_at(object, "holders")) {
-        if (holders.size() == site_holders_max) break;
-        const auto place = parse_place(entry);
-        const std::int64_t since = count_at(entry, "since");
-        if (place && since > 0) holders.push_back({place_with(*place), since});
-    }
-    return holders;
 }
 
 }  // namespace scrimp::service

@@ -11,10 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "service/routing/site_memory.h"
-#include "text/json.h"
+#include "service/routing/routing_table.h"
 
 namespace scrimp::service {
+
+/// Each is compared with each of a peer's. Further ties stay as each balancer has decided them.
+inline constexpr std::size_t site_holders_max = 32;
 
 struct SiteHolder {
     Application place;
@@ -46,10 +48,5 @@ class Ties {
 
 /// Whether the two claim a same site, or one needs a whole domain or port that the other uses.
 [[nodiscard]] bool claims_overlap(const Application& a, const Application& b);
-
-/// Adds "holders" to the object, unless there are none. Earlier versions ignore it.
-void write_holders(Json& object, const std::vector<SiteHolder>& holders);
-/// Skips what is malformed.
-[[nodiscard]] std::vector<SiteHolder> read_holders(const Json& object);
 
 }  // namespace scrimp::service
