@@ -74,10 +74,12 @@ void enforce(Options& options, const std::vector<const StandingGuard*>& guards) 
     }
     merge_guards(options, strict);
     if (!needs_either(options) && options.satisfy == Satisfy::Any) options.satisfy.reset();
+    const bool has_bans = !options.deny.empty();
     // Remembered rules are sorted by path, and a path's own rule precedes those around it.
     for (const StandingGuard* const each : std::views::reverse(guards)) {
         const Options& rule = *each->application->options;
         if (each->is_gone) add_missing_rules(options, rule);
+        if (each->is_gone && (each->is_shadowed || !has_bans)) add_bans(options, rule);
         if (each->is_shadowed && !weaker_rules(options, rule).empty()) refuse_everybody(options);
     }
     if (!has_guard(options) && !std::ranges::all_of(guards, &StandingGuard::is_known))

@@ -51,16 +51,23 @@ const ForeignSite* remove_foreign(std::span<const ForeignSite> sites, Applicatio
 /// Whether `outer` has the name of `inner` and, in the domain, a shorter path around each of its
 /// paths.
 bool encloses(const Application& outer, const Application& inner, const Domain& domain) {
-    if (outer.name != inner.name || outer.listen_port != inner.listen_port ||
-        !std::ranges::binary_search(outer.domains, domain)) {
-        return false;
-    }
-    return std::ranges::all_of(paths_of(inner), [&outer](std::string_view path) {
-        return std::ranges::any_of(paths_of(outer), [path](std::string_view around) {
-            return without_slash(path) != without_slash(around) &&
-                   is_path_within(without_slash(path), without_slash(around));
-        });
-    });
+    const auto is_inner = [&](const std::string& path) {
+        return serves_around(outer, with_paths(inner, {path}));
+    };
+    return outer.name == inner.name && outer.listen_port == inner.listen_port &&
+           std::ranges::binary_search(outer.domains, domain) &&
+           std::ranges::all_of(paths_of(inner), is_inner);
+}
+
+/// Returns true if a remembered path has a password that the site around it has revoked since.
+bool has_revoked_user(const RuleRecord& rule, const SiteMemory& sites) {
+    SiteOption option{SiteKey::first_of(rule.application), rule.key};
+    if (rule.is_announced || rule.key != option_key::basic_auth) return false;
+    while (!option.site.path.empty() && sites.find(option) == nullptr)
+        option.site.path.resize(option.site.path.rfind('/'));
+    const OptionInForce* const found = sites.find(option);
+    return found != nullptr &&
+           found->change.history.revokes_any(digests_of(*rule.application.options));
 }
 
 /// Rejects all clients of the sites whose concurrent changes leave nobody to allow. Announcements
@@ -250,8 +257,9 @@ std::vector<const Application*> Registry::State::parts_of(const std::string& nam
 void Registry::State::remember_sites(const std::string& name, const AnnouncedBackend& before,
                                      const std::vector<Application>& after) {
     const Announcement& announcement = before.in_force();
-    const std::int64_t known_at =
-        before.confirmed ? unix_now() : std::max<std::int64_t>(remembered_at - 1, 0);
+    const std::int64_t version =
+        (before.confirmed ? unix_now() : std::max<std::int64_t>(remembered_at - 1, 0)) *
+        versions_per_second;
     for (const auto* const applications : {&announcement.applications, &announcement.misread}) {
         for (const Application& application : *applications) {
             if (std::ranges::binary_search(after, application)) continue;
@@ -260,11 +268,7 @@ void Registry::State::remember_sites(const std::string& name, const AnnouncedBac
             const Options pages{.error_page = options.error_page,
                                 .maintenance_page = options.maintenance_page,
                                 .plain_http = options.plain_http};
-            SiteRecord record{place_with(application, pages),
-                              known_at * versions_per_second,
-                              unix_now(),
-                              false,
-                              {name}};
+            SiteRecord record{place_with(application, pages), version, unix_now(), false, {name}};
             std::erase_if(record.application.domains, [&](const Domain& domain) {
                 return !has_place(*table, parts.empty() ? application : parts.front(), domain);
             });
@@ -464,8 +468,12 @@ void Registry::State::collect_remembered(TableBuild& build) {
     sites.visit_gaps([&](const RuleRecord& rule) {
         const std::string& member = build.names.emplace_back(
             rule.holders.empty() ? "an earlier backend" : printable(rule.holders.begin()->first));
-        build.builder.add_gap_rule({parts_of("", rule.application, build).front(), &member, true,
-                                    rule.key != unreadable_rule, rule.is_shadowed});
+        Application& site =
+            build.applications.emplace_back(*parts_of("", rule.application, build)[0]);
+        const bool is_revoked = has_revoked_user(rule, sites);
+        if (is_revoked) site.options = site.options.edited(refuse_everybody);
+        build.builder.add_gap_rule(
+            {&site, &member, true, rule.key != unreadable_rule, rule.is_shadowed || is_revoked});
     });
     if (oldest) {
         const std::int64_t wait = std::clamp(*oldest + site_keep_seconds - unix_now(),

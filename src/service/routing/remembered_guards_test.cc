@@ -4,6 +4,7 @@
 #include "service/application/access_control.h"
 #include "service/queries/list_fixture_test.h"
 #include "service/routing/closed_places_test.h"
+#include "service/routing/places.h"
 #include "service/routing/registry.h"
 #include "text/json.h"
 
@@ -149,6 +150,32 @@ TEST_F(RememberedGuards, of_a_closed_path_include_those_that_it_inherits) {
     const std::vector<Application> closed = registry.guarded_table().closed;
     ASSERT_EQ(closed.size(), 2U);
     for (const Application& each : closed) EXPECT_EQ(each.options->allow.size(), 1U);
+}
+
+TEST_F(RememberedGuards, combine_the_bans_of_a_path_and_of_its_site) {
+    hear("b1", {"", admin + ",'deny':['10.0.0.1/32']"});
+    switch_off("b1");
+    hear("b2", {"'deny':['10.0.0.2/32']"});
+    switch_off("b2");
+    hear("b3", {admin});
+    EXPECT_EQ(answering(registry.table(), "shop.example", "/admin")->options->deny.size(), 2U);
+}
+
+TEST_F(RememberedGuards, of_a_path_do_not_bring_back_a_password_that_the_site_has_revoked) {
+    const std::string login = "'basic-auth':['ann:$1$salt$abcdefghijklmnopqrstuv']";
+    hear("b1", {login + ",'satisfy':'any'," + office, admin + "," + login + "," + desk});
+    hear("b2", {admin});
+    switch_off("b1");
+    EXPECT_EQ(visitors("/admin"), "10.1.0.0/16");
+    const Application site = registry.vacant_sites().at(0).application;
+    const Options old{
+        .basic_auth = answering(registry.table(), "shop.example", "/admin")->options->basic_auth};
+    const Options next{.basic_auth = {{"bob", old.basic_auth.at(0).hash}}};
+    OptionChange change{.application = place_with(site, next), .key = "basic-auth", .writer = "w"};
+    change.history.add(change.key, digests_of(old), digests_of(next), ChangeSource::Set);
+    registry.handle_own_changes(now, {&change, 1});
+    pass(1s);
+    EXPECT_EQ(visitors("/admin"), "nobody");
 }
 
 TEST_F(RememberedGuards, apply_where_the_balancer_overrides_the_paths) {

@@ -115,8 +115,8 @@ namespace {
 
 /// Appends records to a list until `room` bytes are used, and returns the room that is left.
 template <class Records>
-std::size_t write_list(Json& object, const char* key, const Records& records, auto place,
-                       std::size_t room = SIZE_MAX) {
+std::size_t write_places(Json& object, const char* key, const Records& records, auto place,
+                         std::size_t room = SIZE_MAX) {
     for (const auto& each : records) {
         Json entry = struct_json(each, application_json(each.*place));
         const std::size_t bytes = json_text(entry).size();
@@ -194,22 +194,22 @@ Json application_json(const Application& application) {
 
 void write_site_records(Json& object, const SiteRecords& records) {
     const std::size_t used =
-        SIZE_MAX - write_list(object, "changes", records.changes, &OptionChange::application);
+        SIZE_MAX - write_places(object, "changes", records.changes, &OptionChange::application);
     std::size_t room = site_records_bytes_max - std::min(used, site_records_bytes_max);
-    room = write_list(object, "rules", records.rules, &RuleRecord::application, room);
-    write_list(object, "sites", records.sites, &SiteRecord::application, room);
+    room = write_places(object, "rules", records.rules, &RuleRecord::application, room);
+    write_places(object, "sites", records.sites, &SiteRecord::application, room);
 }
 
 void write_changes(Json& object, std::span<const OptionChange> changes) {
-    write_list(object, "changes", changes, &OptionChange::application);
+    write_places(object, "changes", changes, &OptionChange::application);
 }
 
 void write_failovers(Json& object, const std::vector<FailoverRecord>& records) {
-    write_list(object, "failovers", records, &FailoverRecord::place, failover_bytes_max);
+    write_places(object, "failovers", records, &FailoverRecord::place, failover_bytes_max);
 }
 
 void write_holders(Json& object, const std::vector<SiteHolder>& holders) {
-    write_list(object, "holders", holders, &SiteHolder::place);
+    write_places(object, "holders", holders, &SiteHolder::place);
 }
 
 SiteRecords read_stored_site_records(const Json& object, std::size_t& unreadable) {
