@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import shutil
+import time
 import unittest
 
 from harness.case import WEB
@@ -434,6 +435,35 @@ class StoredChanges(SharedCase):
         self.assertEqual([set(each.results) for each in strangers], [{401}, {401}, {403}])
         self.edit(b2, {"basic-auth": [user("fourth")]})
         self.lb.wait_answer(200, headers=login("fourth"))
+
+    def test_balancers_of_both_versions_agree_on_the_guards_of_paths(self):
+        second = self.balancer("lb2", reload_interval="10ms", damping="0s")
+        self.restart(second, released_program(LATEST_RELEASE))
+        b1, b2 = self.join("b1"), self.join("b2")
+        header = {"response-headers": {"X-Part": "yes"}}
+        self.edit(b1, {"path-options": [{"path": "/docs", **header},
+                                        {"path": "/admin", "allow": [OFFICE]}]})
+        second.wait_answer(403, path="/admin", headers=login("old"))
+
+        def versions():
+            return [[rule["version"] for rule in json.loads(path.read_text())["rules"]]
+                    for path in sorted(pathlib.Path(self.directory).glob("*/lb*.members.json"))]
+
+        def is_at_rest():
+            before = versions()
+            time.sleep(3)  # Balancers that disagree replace each other's rules within a second.
+            return len(before) == 2 and versions() == before
+
+        self.scrimplb(b2, "set", WEB, "basic-auth", user("new"))
+        wait_until(is_at_rest, PATIENCE, "the balancers keep their rules")
+        self.restart(second, SCRIMPLB)
+        b1.stop()
+        self.scrimplb(b2, "set", WEB, "basic-auth", user("third"))
+        for lb in (self.lb, second):
+            lb.wait_answer(200, path="/docs", headers=login("third"))
+            lb.wait_for_old_workers()
+            self.assertEqual(lb.get(path="/docs", headers=login("new")).status, 401)
+            self.assertIn(lb.get(path="/admin", headers=login("third")).status, (403, 503))
 
     def test_commands_name_a_balancer_of_the_latest_release_that_has_no_cache(self):
         self.restart(self.lb, released_program(LATEST_RELEASE))
