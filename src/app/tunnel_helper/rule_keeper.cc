@@ -22,8 +22,8 @@
 namespace scrimp::app {
 namespace {
 
-/// A thousand ports take a tenth of a second.
-constexpr Duration nft_longest = std::chrono::seconds{4};
+/// A thousand ports take a tenth of a second, but a small machine may be swapping or throttled.
+constexpr Duration nft_longest = std::chrono::seconds{30};
 /// nft prints nothing after a success. So this command follows, and its answer ends the output.
 constexpr std::string_view closing_command = "describe ip version\n";
 constexpr std::string_view closing_answer = "payload expression";
