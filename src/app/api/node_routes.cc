@@ -315,11 +315,8 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
     change.timeout = timeout.value_or(change.timeout);
     AdminProgress progress(reply);
     if (acts.backend != nullptr && !is_dry_run) {
-        std::vector<service::Application> changed = acts.backend->applications();
-        std::erase_if(changed, [&scope](const service::Application& each) {
-            return !service::is_in_scope(each.name.text(), scope);
-        });
-        for (const std::string& line : acts.backend->earlier_balancers().warnings(changed))
+        for (const std::string& line :
+             acts.backend->earlier_balancers().warnings(acts.backend->applications(), scope))
             progress.report(line);
     }
     await_delivery(acts.loop, progress, std::move(change));

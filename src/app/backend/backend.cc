@@ -107,8 +107,11 @@ bool EarlierBalancers::has_level(std::uint64_t level) const {
     return std::ranges::any_of(known_, [level](const auto& each) { return each.second == level; });
 }
 
-std::vector<std::string> EarlierBalancers::warnings(
-    const std::vector<service::Application>& applications) const {
+std::vector<std::string> EarlierBalancers::warnings(std::vector<service::Application> applications,
+                                                    const service::DeliveryScope& scope) const {
+    std::erase_if(applications, [&scope](const service::Application& each) {
+        return !service::is_in_scope(each.name.text(), scope);
+    });
     std::vector<std::string> lines;
     for (const auto& [member, level] : known_) {
         const std::string shortfall = shortfall_at(level, only_with_options(applications));

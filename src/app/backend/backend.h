@@ -27,6 +27,7 @@
 #include "service/application/metadata.h"
 #include "service/health/health.h"
 #include "service/health/restarts.h"
+#include "service/queries/deliveries.h"
 #include "service/queries/delivery.h"
 #include "service/queries/drain.h"
 #include "swim/types.h"
@@ -47,9 +48,10 @@ class EarlierBalancers {
     void set_applications(const std::vector<service::Application>& applications);
     void handle_event(const swim::MemberEvent& event);
     [[nodiscard]] bool has_level(std::uint64_t level) const;
-    /// Returns a line for each balancer that refuses or ignores something of these applications.
-    [[nodiscard]] std::vector<std::string> warnings(
-        const std::vector<service::Application>& applications) const;
+    /// Returns a line for each balancer that refuses or ignores something of the applications in
+    /// `scope`.
+    [[nodiscard]] std::vector<std::string> warnings(std::vector<service::Application> applications,
+                                                    const service::DeliveryScope& scope = {}) const;
 
   private:
     void report_balancer(const std::string& member, std::uint64_t level) const;

@@ -57,6 +57,8 @@ TEST_F(EarlierBalancersTest, have_warnings_for_commands_until_they_are_upgraded)
     EXPECT_EQ(balancers_.warnings(changed).size(), 1U);
     EXPECT_EQ(balancers_.warnings(changed), take());
     EXPECT_EQ(balancers_.warnings({shop({})}), Texts{});
+    EXPECT_EQ(balancers_.warnings(changed, Texts{"shop"}).size(), 1U);
+    EXPECT_EQ(balancers_.warnings(changed, Texts{"blog"}), Texts{});
     meet("old", R"({"type":"load-balancer","scrimplb":2})");
     EXPECT_EQ(balancers_.warnings(changed), Texts{});
 }
