@@ -44,7 +44,7 @@ class CachedCluster(FleetCase):
         backend.must("force-leave", "lb2")
         backend.must("purge", WEB)
 
-    def test_deploy_names_a_balancer_that_keeps_old_copies(self):
+    def test_a_balancer_that_missed_a_deployment_loses_its_copies(self):
         first, second = self.balancer(), self.balancer("lb2")
         backend = self.serve(first, second)
 
@@ -60,13 +60,15 @@ class CachedCluster(FleetCase):
         time.sleep(31)  # A drain waits this long for a balancer that has left.
         warned = deploy()
         self.assertEqual(warned.returncode, 0, warned.stderr)
-        self.assertIn("lb2 is offline and keeps its cached copies of web. When it is back, run "
-                      "`scrimplb purge web`.", warned.stderr)
+        self.assertIn("lb2 is offline, and may have cached copies of web.", warned.stderr)
         second.start_proxy()
         second.start()
         self.wait_together()
-        backend.must("purge", "web")
-        self.assertEqual(source_of(second), "MISS")
+        wait_until(lambda: source_of(second) == "MISS", PATIENCE, "lb2 has emptied its cache")
+        second.wait_for_old_workers()
+        source_of(second)
+        time.sleep(3)  # A repeated purge would follow within a second.
+        self.assertEqual(source_of(second), "HIT")
 
     def test_a_standby_and_its_primary_do_not_share_their_copies(self):
         balancer = self.balancer(failback_delay="0s")

@@ -15,7 +15,6 @@
 namespace scrimp::app {
 namespace {
 
-constexpr const char* purge_topic = "purge";
 /// A balancer responds when its proxy has been reloaded.
 constexpr Duration purge_timeout = std::chrono::seconds{45};
 
@@ -39,7 +38,7 @@ std::vector<std::string> caching_balancers(const AdminSources& sources,
 }  // namespace
 
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries) {
-    calls.serve(purge_topic,
+    calls.serve(service::purge_topic,
                 [&calls, &routes, &deliveries](const std::string& from, const Json& body,
                                                const runtime::PeerCalls::Reply& reply) {
                     const auto request = read_struct<service::PurgeRequest>(body);
@@ -81,7 +80,7 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
             AdminProgress(reply).finish(outcome.has_value(),
                                         outcome ? *outcome : outcome.error().message);
         };
-        calls.call_all(requests, purge_topic, take, finish, purge_timeout);
+        calls.call_all(requests, service::purge_topic, take, finish, purge_timeout);
     };
     router.post("/v1/purge", purge, "/v1/routes");
 }

@@ -10,7 +10,6 @@
 #include "runtime/host/log.h"
 #include "runtime/host/socket_table.h"
 #include "service/queries/deployment_notice.h"
-#include "service/routing/site_caches.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -20,6 +19,7 @@ using Goal = service::Deployment::Goal;
 
 /// `drain-timeout` may be 0s, which would let no step wait at all.
 constexpr Duration step_timeout_least = std::chrono::seconds{2};
+constexpr Duration purge_retry_pause = std::chrono::seconds{1};
 
 namespace {
 
@@ -37,7 +37,8 @@ DeploymentDriver::DeploymentDriver(boost::asio::io_context& loop, Backend& backe
       balancers_(balancers),
       calls_(calls),
       absent_balancers_(std::move(absent_balancers)),
-      timer_(loop, [this](Instant) { run_actions(); }) {}
+      timer_(loop, [this](Instant) { run_actions(); }),
+      purge_timer_(loop, [this](Instant) { send_missed_purges(); }) {}
 
 Result<void> DeploymentDriver::may_deploy(const std::string& application) const {
     for (const auto& [ticket, run] : runs_) {
@@ -224,21 +225,16 @@ void DeploymentDriver::end_drain(const Run& run) {
     std::ranges::for_each(run.companions, resume);
 }
 
-/// A balancer empties its cache when it sees the drain, so one that is offline keeps its copies.
-void DeploymentDriver::warn_of_old_copies(const Run& run,
-                                          const std::set<std::string>& deployed) const {
-    if (!absent_balancers_) return;
-    std::set<std::string> cached;
-    for (const service::Application& each : service::with_paths_apart(backend_.applications())) {
-        if (deployed.contains(each.name.text()) && service::is_cacheable(each))
-            cached.insert(each.name.text());
-    }
-    for (const admin::OfflineRow& balancer : absent_balancers_()) {
-        for (const std::string& application : cached) {
-            run.client.progress(fmt::format(
-                "warning: {0} is offline and keeps its cached copies of {1}. When it is back, run "
-                "`scrimplb purge {1}`.",
-                printable(balancer.name), application));
+void DeploymentDriver::send_missed_purges() {
+    for (const auto& [balancer, answers] : balancers_.all()) {
+        if (!answers) continue;
+        for (const auto& purge : missed_purges_.begin_calls(printable(balancer))) {
+            const auto done = [this, purge](const Json* body) {
+                missed_purges_.handle_response(purge, read_answer<service::PurgeResponse>(body));
+                purge_timer_.arm(runtime::now() + purge_retry_pause);
+            };
+            calls_.call(balancer, service::purge_topic,
+                        struct_json(service::PurgeRequest{purge.application}), done);
         }
     }
 }
@@ -247,7 +243,13 @@ void DeploymentDriver::end_deployment(const Run& run, const service::DeploymentE
     service::DeploymentNotice notice{{application_of(run.application)}, end.is_success};
     for (const std::string& each : run.companions) notice.applications.insert(application_of(each));
     for (const std::string& each : notice.applications) backend_.end_restart(each);
-    if (end.is_success) warn_of_old_copies(run, notice.applications);
+    // A failed deployment may have changed the application too.
+    for (const auto& offline :
+         absent_balancers_ ? absent_balancers_() : std::vector<admin::OfflineRow>()) {
+        std::ranges::for_each(
+            missed_purges_.add(offline.name, backend_.applications(), notice.applications),
+            run.client.progress);
+    }
     (end.is_success ? runtime::log_info : runtime::log_warning)("deploy: " + end.sentence);
     for (const auto& [balancer, answers] : balancers_.all()) {
         if (answers) calls_.call(balancer, service::deployed_topic, struct_json(notice));

@@ -18,6 +18,7 @@
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/deployment.h"
+#include "service/queries/missed_purges.h"
 
 namespace scrimp::app {
 
@@ -48,6 +49,8 @@ class DeploymentDriver {
     bool handle_command(std::int64_t ticket, const std::string& failure);
     /// An operator has ended the drain of the application, or of all.
     void handle_undrained(const std::optional<std::string>& application);
+    /// A member has joined. The timer fires after the list of balancers has learned of it.
+    void handle_joined() { purge_timer_.arm(runtime::now()); }
 
   private:
     struct Run {
@@ -69,8 +72,8 @@ class DeploymentDriver {
                                                       const Client& client) const;
     void begin_drain(std::int64_t ticket, const Run& run, const service::BeginDrain& drain);
     void end_drain(const Run& run);
+    void send_missed_purges();
     void end_deployment(const Run& run, const service::DeploymentEnded& end);
-    void warn_of_old_copies(const Run& run, const std::set<std::string>& deployed) const;
     [[nodiscard]] Result<void> may_deploy(const std::string& application) const;
     [[nodiscard]] std::string why_unhealthy(const std::optional<std::string>& application) const;
     /// The application's instances that have an address, named by that address.
@@ -87,7 +90,9 @@ class DeploymentDriver {
     runtime::PeerCalls& calls_;
     AbsentBalancers absent_balancers_;
     std::map<std::int64_t, Run> runs_;  ///< By ticket.
+    service::MissedPurges missed_purges_;
     runtime::DeadlineTimer timer_;
+    runtime::DeadlineTimer purge_timer_;
 };
 
 }  // namespace scrimp::app

@@ -234,6 +234,9 @@ void RunningNode::start_backend() {
     serving_.deployments =
         std::make_unique<DeploymentDriver>(loop_, *backend(), *serving_.refusals, peers_.balancers,
                                            peers_.calls, [this] { return absent_balancers(); });
+    members_.subscribe([this](const auto& event) {
+        if (event.change == swim::Change::Joined) serving_.deployments->handle_joined();
+    });
 }
 
 /// What this node remembers of other machines, and exchanges with them.

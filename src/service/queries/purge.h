@@ -13,6 +13,7 @@
 
 namespace scrimp::service {
 
+inline constexpr const char* purge_topic = "purge";
 /// Balancers of a lower level have no cache, and do not respond to this call.
 inline constexpr std::uint64_t cache_level = 8;
 

@@ -1,0 +1,51 @@
+#include "service/queries/missed_purges.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "service/routing/site_caches.h"
+
+namespace scrimp::service {
+
+std::vector<std::string> MissedPurges::add(const std::string& balancer,
+                                           std::vector<Application> applications,
+                                           const std::set<std::string>& deployed) {
+    std::set<std::string> cached;
+    for (const Application& each : with_paths_apart(std::move(applications))) {
+        if (deployed.contains(each.name.text()) && is_cacheable(each))
+            cached.insert(each.name.text());
+    }
+    std::vector<std::string> warnings;
+    warnings.reserve(cached.size());
+    for (const std::string& application : cached) {
+        pending_[{balancer, application}].tries = 0;
+        warnings.push_back(
+            fmt::format("warning: {0} is offline, and may have cached copies of {1}. This node "
+                        "empties them when {0} is "
+                        "back; if it restarts before that, run `scrimplb purge {1}`. If {0} is "
+                        "gone for good, run "
+                        "`scrimplb force-leave {0}`.",
+                        balancer, application));
+    }
+    return warnings;
+}
+
+std::vector<MissedPurges::Purge> MissedPurges::begin_calls(const std::string& balancer) {
+    std::vector<Purge> calls;
+    for (auto& [purge, progress] : pending_) {
+        if (purge.balancer == balancer && !std::exchange(progress.is_open, true))
+            calls.push_back(purge);
+    }
+    return calls;
+}
+
+void MissedPurges::handle_response(const Purge& purge,
+                                   const std::optional<PurgeResponse>& response) {
+    Progress& progress = pending_.at(purge);
+    progress.is_open = false;
+    if ((response && response->caches > 0) || ++progress.tries == missed_purge_tries)
+        pending_.erase(purge);
+}
+
+}  // namespace scrimp::service
