@@ -110,6 +110,8 @@ TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::Range<std::uint64_t>(1, 61));
+// In this run, a balancer remembers a machine that has given a guarded site up in the meantime.
+INSTANTIATE_TEST_SUITE_P(RareSeeds, ClosedPlacesOfAnyCluster, testing::Values(std::uint64_t{704}));
 
 }  // namespace
 }  // namespace scrimp::service

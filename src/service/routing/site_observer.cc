@@ -306,11 +306,8 @@ void record_announced_rule(const SiteMemory::Present& present, const Announced& 
     const std::string& member = *announced.member;
     site.served_as = announced.application->name;
     rule.is_announced = true;
-    // A peer has seen the member give the site up since. As a holder, it would seem to drop the
-    // rule.
-    if (!announced.is_current &&
-        (rule.dependents.contains(member) || rule.dependents_around.contains(member)))
-        return;
+    // A peer has seen a remembered member give the site up. As a holder, it could drop the rule.
+    if (!announced.is_current && rule.version > 0 && !rule.holders.contains(member)) return;
     bool is_change = is_new || rule.is_withdrawn;
     if (!rule.is_by_name()) {
         RuleRecord::Holder& holder = rule.holders[member];
