@@ -547,8 +547,9 @@ std::vector<Application> Registry::handle_records(Instant now, const std::string
     std::erase_if(records.rules, is_refused);
     records.changes.clear();
     // An older balancer derives its rules from superseded values, so we would undo each other's.
-    if (const auto peer = state.backends.find(balancer);
-        peer != state.backends.end() && peer->second.told.changes.empty()) {
+    if (const auto peer = state.backends.find(balancer); peer != state.backends.end() &&
+                                                         peer->second.told.changes.empty() &&
+                                                         changes().changes_hash() != 0) {
         std::erase_if(records.rules, [this](const RuleRecord& rule) {
             return !changes().in_force(SiteKey::first_of(rule.application)).empty();
         });
