@@ -116,9 +116,8 @@ Application place_with(const Application& application, Options options) {
 }
 
 Application with_paths(Application application, std::vector<std::string> paths) {
-    if (application.options->paths != paths)
-        application.options =
-            application.options.edited([&](Options& each) { each.paths = paths; });
+    SharedOptions& options = application.options;
+    if (options->paths != paths) options = options.edited([&](auto& each) { each.paths = paths; });
     return application;
 }
 

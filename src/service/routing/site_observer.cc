@@ -19,7 +19,7 @@
 namespace scrimp::service {
 namespace {
 
-using Announced = SiteMemory::Announced;
+using Announcer = SiteMemory::Announced;
 
 /// A guard above level 1 is also an unreadable rule, as it is for earlier balancers. Else they and
 /// we would take that record from each other in turns.
@@ -67,7 +67,7 @@ void end_site(SiteState& site, std::int64_t now, std::int64_t version) {
 
 /// Returns true if a path only repeats this rule of the site around it. An announcement does not
 /// say which values a path inherits, so equal values count as inherited.
-bool inherits_rule(const Announced& path, std::string_view key) {
+bool inherits_rule(const Announcer& path, std::string_view key) {
     if (path.parent == nullptr) return false;
     const Options& own = *path.application->options;
     return std::ranges::none_of(guard_difference(own, *path.parent->options), [&](auto other) {
@@ -77,13 +77,13 @@ bool inherits_rule(const Announced& path, std::string_view key) {
     });
 }
 
-bool has_key_of(const Announced& announced, const RuleRecord& rule) {
+bool has_key_of(const Announcer& announced, const RuleRecord& rule) {
     const Application& site = *announced.application;
     if (rule.is_by_name()) return site.name == rule.application.name;
     return std::ranges::count(rule_keys(*site.options, announced.is_unreadable), rule.key) > 0;
 }
 
-bool announces_rule(const Announced& announced, const RuleRecord& rule) {
+bool announces_rule(const Announcer& announced, const RuleRecord& rule) {
     if (!has_key_of(announced, rule)) return false;
     if (rule.is_by_name() || !inherits_rule(announced, rule.key)) return true;
     // An earlier version lists the member as a holder, although it has not dropped anything.
@@ -92,7 +92,7 @@ bool announces_rule(const Announced& announced, const RuleRecord& rule) {
     return holder != rule.holders.end() && holder->second.digest == digest_of_rule(value);
 }
 
-bool has_member(std::span<const Announced* const> announced, const std::string& member) {
+bool has_member(std::span<const Announcer* const> announced, const std::string& member) {
     return std::ranges::binary_search(announced, member, {},
                                       [](auto* each) -> auto& { return *each->member; });
 }
@@ -101,8 +101,8 @@ bool has_member(std::span<const Announced* const> announced, const std::string& 
 struct SiteObserver {
     const SiteMemory::Present& present;
     SiteState& site;
-    std::vector<const Announced*> here{};    ///< Sorted by member.
-    std::vector<const Announced*> around{};  ///< Likewise, for the shorter paths.
+    std::vector<const Announcer*> here{};    ///< Sorted by member.
+    std::vector<const Announcer*> around{};  ///< Likewise, for the shorter paths.
 
     void update() {
         site.served_as = here.empty() ? std::nullopt : std::optional(here[0]->application->name);
@@ -120,7 +120,7 @@ struct SiteObserver {
     [[nodiscard]] bool is_obsolete(const RuleRecord& rule) const {
         if (rule.is_by_name()) return !present.guards_name(rule.application.name.folded());
         bool is_same = false;
-        for (const Announced* const each : here) {
+        for (const Announcer* const each : here) {
             if (!each->is_current || !has_key_of(*each, rule)) continue;
             if (!inherits_rule(*each, rule.key)) return false;
             is_same |=
@@ -153,7 +153,7 @@ struct SiteObserver {
                        (!has_member(all, member) &&
                         present.would_announce(member, rule.application));
             });
-            for (const Announced* const each : all) {
+            for (const Announcer* const each : all) {
                 const bool counts = each->is_current && !rule.holders.contains(*each->member);
                 if (counts && dependents.size() < former_members_max && depends(*each))
                     dependents.insert(*each->member);
@@ -162,7 +162,7 @@ struct SiteObserver {
         };
         update(rule.dependents, here, [&](auto& each) { return !announces_rule(each, rule); });
         std::set<Name> names;
-        for (const Announced* const each : around) {
+        for (const Announcer* const each : around) {
             const Application& outer = *each->application;
             const bool serves_path = rule.holders.contains(*each->member)
                                          ? is_same_program(outer, rule.application)
@@ -179,11 +179,11 @@ struct SiteObserver {
     void update_holders(RuleRecord& rule) {
         std::set<std::string_view> with_rule;
         std::set<std::string_view> current;
-        for (const Announced* const each : here) {
+        for (const Announcer* const each : here) {
             if (announces_rule(*each, rule)) with_rule.insert(*each->member);
             if (each->is_current && !each->is_unreadable) current.insert(*each->member);
         }
-        const auto has_key = [&](const Announced* each) { return has_key_of(*each, rule); };
+        const auto has_key = [&](const Announcer* each) { return has_key_of(*each, rule); };
         rule.is_announced = !with_rule.empty();
         rule.is_shadowed = !rule.is_announced && std::ranges::any_of(here, has_key);
         std::size_t gone = 0;
@@ -255,7 +255,7 @@ struct SiteObserver {
 
     void fill_vacancy() {
         std::optional<SiteRecord>& vacancy = site.vacancy;
-        if (std::ranges::any_of(here, &Announced::is_current)) vacancy.reset();
+        if (std::ranges::any_of(here, &Announcer::is_current)) vacancy.reset();
         if (!vacancy || vacancy->has_ended) return;
         // A member that has given the site up was not its last backend.
         std::erase_if(vacancy->members, [&](const std::string& member) {
@@ -299,7 +299,7 @@ struct SiteObserver {
     }
 };
 
-void record_announced_rule(const SiteMemory::Present& present, const Announced& announced,
+void record_announced_rule(const SiteMemory::Present& present, const Announcer& announced,
                            RuleRecord record, SiteState& site) {
     const auto [known, is_new] = site.rules.try_emplace(record.key, record);
     RuleRecord& rule = known->second;
@@ -374,7 +374,7 @@ void SiteMemory::update(const Present& present) {
     for (const SiteKey& owner : owners) sites_.try_emplace(owner);
     std::map<SiteKey, SiteObserver> observers;
     for (auto& [key, site] : sites_) observers.emplace(key, SiteObserver{present, site});
-    for (const Announced& announced : present.announced) {
+    for (const Announcer& announced : present.announced) {
         for (const SiteKey& site : SiteKey::all_of(*announced.application)) {
             for (auto each = observers.lower_bound(site); each != observers.end(); ++each) {
                 auto& [key, observer] = *each;
@@ -405,7 +405,7 @@ void SiteMemory::update(const Present& present) {
 
 void SiteMemory::record_rules(const Present& present, const HasPlace& has_place) {
     std::set<std::tuple<const std::string*, SiteKey, std::string>> recorded;
-    for (const Announced& announced : present.announced) {
+    for (const Announcer& announced : present.announced) {
         const Application& application = *announced.application;
         std::vector<RuleRecord> rules = rules_of(application, announced.is_unreadable);
         std::erase_if(rules, [&](const auto& rule) { return inherits_rule(announced, rule.key); });
