@@ -37,7 +37,7 @@ void StandingGuards::add(const StandingGuard& guard, const std::vector<Domain>& 
 std::vector<const StandingGuard*> StandingGuards::on(const Application& application) const {
     std::vector<const StandingGuard*> found;
     if (all_.empty()) return found;
-    std::map<std::tuple<const std::string*, Name, std::uint16_t>, std::size_t> longest;
+    std::map<std::tuple<const std::string*, Name, std::uint16_t, std::string>, std::size_t> longest;
     const auto add_from = [&](const SiteKey& place, const SiteKey& site) {
         for (auto [each, end] = by_place_.equal_range(place); each != end; ++each) {
             const StandingGuard& guard = all_[each->second.guard];
@@ -49,7 +49,8 @@ std::vector<const StandingGuard*> StandingGuards::on(const Application& applicat
                 !(each->second.had && place.has_host_of(site) && covers))
                 continue;
             // A target's announcement of a path already has what it inherits from shorter paths.
-            auto& length = longest[{guard.member_name, guarded.name, guarded.application_port}];
+            auto& length =
+                longest[{guard.member_name, guarded.name, guarded.application_port, place.domain}];
             if (!guard.is_gone) length = std::max(length, place.path.size());
             if (guard.is_gone || length == place.path.size()) found.push_back(&guard);
         }

@@ -144,6 +144,15 @@ TEST_F(RememberedGuards, of_a_primary_limit_each_path_of_its_standby_as_they_lim
     EXPECT_EQ(visitors("/admin"), "10.0.0.0/8");
 }
 
+TEST_F(RememberedGuards, of_a_primary_are_not_replaced_by_its_guard_for_a_path_of_a_wildcard) {
+    const std::string standby = "'standby':true,";
+    hear("b1", {desk, "'domains':['*.example']," + admin + "," + office});
+    hear("b2", {standby + office, standby + admin + "," + office});
+    switch_off("b1");
+    pass(1min);
+    EXPECT_EQ(visitors("/admin"), "10.1.0.0/16");
+}
+
 TEST_F(RememberedGuards, of_a_closed_path_include_those_that_it_inherits) {
     hear("b1", {office, admin + ",'deny':['10.0.0.1/32']," + office});
     switch_off("b1");
