@@ -230,7 +230,9 @@ void DeploymentDriver::send_missed_purges() {
         if (!answers) continue;
         for (const auto& purge : missed_purges_.begin_calls(printable(balancer))) {
             const auto done = [this, purge](const Json* body) {
-                missed_purges_.handle_response(purge, read_answer<service::PurgeResponse>(body));
+                const auto response = read_answer<service::PurgeResponse>(body);
+                if (const auto warning = missed_purges_.handle_response(purge, response))
+                    runtime::log_warning(*warning);
                 purge_timer_.arm(runtime::now() + purge_retry_pause);
             };
             calls_.call(balancer, service::purge_topic,

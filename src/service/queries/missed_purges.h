@@ -30,7 +30,9 @@ class MissedPurges {
                                  const std::set<std::string>& deployed);
     /// Returns the calls to make to a balancer that runs. handle_response() must follow for each.
     [[nodiscard]] std::vector<Purge> begin_calls(const std::string& balancer);
-    void handle_response(const Purge& purge, const std::optional<PurgeResponse>& response);
+    /// Returns a warning for the log if the last try has failed.
+    std::optional<std::string> handle_response(const Purge& purge,
+                                               const std::optional<PurgeResponse>& response);
 
   private:
     struct Progress {

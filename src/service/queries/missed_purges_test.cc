@@ -27,15 +27,16 @@ TEST_F(MissedPurgesTest, concern_only_the_deployed_applications_with_a_cache) {
     EXPECT_TRUE(missed.begin_calls("lb1").empty());
     EXPECT_EQ(missed.begin_calls("lb2"), (std::vector<MissedPurges::Purge>{{"lb2", cached}}));
     EXPECT_TRUE(missed.begin_calls("lb2").empty()) << "the call is open";
-    missed.handle_response({"lb2", cached}, PurgeResponse{.caches = 1});
+    EXPECT_FALSE(missed.handle_response({"lb2", cached}, PurgeResponse{.caches = 1}));
     EXPECT_TRUE(missed.begin_calls("lb2").empty());
 }
 
 TEST_F(MissedPurgesTest, are_repeated_a_limited_number_of_times) {
     for (int i = 0; i < missed_purge_tries; ++i) {
         ASSERT_EQ(missed.begin_calls("lb2").size(), 1U);
-        missed.handle_response({"lb2", cached},
-                               i % 2 == 0 ? std::nullopt : std::optional(PurgeResponse()));
+        const auto response = i % 2 == 0 ? std::nullopt : std::optional(PurgeResponse());
+        EXPECT_EQ(missed.handle_response({"lb2", cached}, response).has_value(),
+                  i + 1 == missed_purge_tries);
     }
     EXPECT_TRUE(missed.begin_calls("lb2").empty());
 }
