@@ -80,7 +80,7 @@ class RouteBuilder {
     [[nodiscard]] std::span<Claim> claims() { return claims_; }
     /// Closes the application's places, except those that another application has.
     void add_unrouted(const Unrouted& unrouted) { unrouted_.push_back(unrouted); }
-    /// Adds a remembered rule. It closes nothing.
+    /// Adds a remembered guard, which restricts routes but reserves no place.
     void add_gap_rule(const StandingGuard& rule) { gap_rules_.push_back(rule); }
     /// After build(): the applications that have lost a claim, with the guards of all backends.
     [[nodiscard]] const std::deque<Application>& refused() const { return refused_; }
