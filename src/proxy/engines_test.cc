@@ -423,7 +423,7 @@ TEST(NginxGenerator, matches_guarded_paths_without_case_after_those_that_are_cla
                                                 at("open", "/api", {}), at("root", "/", {})}})
                                  .text;
     const auto open = text.find("location ~ \"^/api(/|$)\"");
-    const auto guarded = text.find("location ~* \"^/+Api(/|$)\"");
+    const auto guarded = text.find(R"(location ~* "^(?:;[^/\x5c]*)?[/\x5c]+Api()");
     ASSERT_NE(open, std::string::npos) << text;
     ASSERT_NE(guarded, std::string::npos) << text;
     EXPECT_LT(open, guarded);

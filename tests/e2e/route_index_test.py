@@ -28,7 +28,7 @@ PATHS = ("/a", "/A", "/ab", "/a/b", "/A/b", "/a/B", "/a.html", "/a.txt", "/a/ind
          "/index.html", "/b.html", "/b", "/_next", "/page-data")
 STARTS = ("", "", "", "", "/", "/_next/data/7", "/page-data")
 ENDINGS = ("", "", "", "/", "/x", "x", ".html", ".html.gz", ".txt", ".json", "/index",
-           "/_payload.json", "/page-data.json", "?q=/a")
+           "/_payload.json", "/page-data.json", "?q=/a", ";x", ";x/b", ".csv/b", "\\b")
 RESTRICTIONS: list[tuple[Json, int | None]] = [
     ({}, None), ({}, None), ({"allow": [OFFICE]}, 403), ({"basic-auth": [USER]}, 401),
     *([] if ENGINE == "caddy" else [({"rate-limit": "1000/s"}, None)])]
@@ -97,6 +97,8 @@ class Routes(OneMachine):
             domain, path = random_url(dice)
             name = indexed_application(lb, domain, path)
             route = routes[name] if name else Route({}, 503, None)
+            if "/;x/" in path.lower():  # A servlet container would drop the whole segment.
+                name, route = None, Route({}, 400, None)
             entitled = lb.get(domain, path, OFFICE, headers=PASSWORD)
             stranger = lb.get(domain, path)
             self.assertEqual(

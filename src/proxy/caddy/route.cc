@@ -21,6 +21,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "service/routing/request_queue.h"
@@ -535,9 +536,9 @@ std::vector<std::size_t> repetitions(const std::vector<service::Upstream>& all) 
 }  // namespace
 
 std::string caddy_refusal_of_dots() {
-    return instead(
-        R"re({"vars_regexp": {"{http.request.uri.path}": {"pattern": "/[.][.]?(/|$)"}}})re",
-        R"({"handler": "static_response", "status_code": 400})");
+    const std::string pattern =
+        fmt::format("(?i){}|{}", dot_segment_pattern, hidden_segment_re2_pattern);
+    return instead(fmt::format("{{{}}}", target_matches(pattern)), answer_with(400));
 }
 
 std::string caddy_refusal_of_http_2() {

@@ -15,7 +15,7 @@ auto route_order(const service::RouteIndex::HostKey& host, const service::RouteM
     const auto& [port, domain] = host;
     return std::tuple(static_cast<std::uint16_t>(port), ~service::route_priority(domain, ""),
                       wildcard_suffix(domain), rule.rank(), rule.is_closed() ? domain : "",
-                      rule.route);
+                      rule.route, rule.has_formats);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "base/replace.h"
 #include "proxy/generator/prefix.h"
 #include "service/application/page_path.h"
+#include "service/routing/places.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -32,7 +33,18 @@ std::string data_files_pattern(const std::vector<std::string>& files) {
 std::string place_pattern(const service::RouteMatcher& matcher,
                           std::string (*escape)(std::string_view)) {
     if (matcher.is_for_data()) return data_files_pattern(matcher.data_files);
-    std::string pattern = "^" + escape(matcher.path) + (matcher.path.ends_with('/') ? "" : "(/|$)");
+    const std::string_view path =
+        matcher.has_formats ? service::without_slash(matcher.path) : matcher.path;
+    std::string pattern = escape(path);
+    // nginx keeps repeated slashes if the operator has set `merge_slashes off`.
+    if (matcher.is_restricted())
+        replace_all(pattern, "/", matcher.ignores_case ? R"((?:;[^/\x5c]*)?[/\x5c]+)" : "/+");
+    pattern.insert(0, "^");
+    if (!path.ends_with('/')) {
+        pattern += matcher.has_formats    ? R"(([/\x5c;.]|$))"
+                   : matcher.ignores_case ? R"(([/\x5c;]|$))"
+                                          : "(/|$)";
+    }
     if (matcher.has_aliases) return pattern + "|" + alias_pattern(matcher.path);
     if (matcher.directory) return pattern + "|^" + escape(*matcher.directory) + "/*$";
     return pattern;

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "proxy/generator/place_pattern.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/haproxy.h"
 #include "proxy/haproxy/tls.h"
@@ -117,10 +118,12 @@ TEST(HaproxyOptions, leads_a_path_by_the_map_with_one_lookup_for_each_shape) {
 TEST(HaproxyOptions, lets_nobody_past_a_path_by_another_spelling) {
     const std::string text =
         rendered({route_with({}), route_with({.paths = {"/api"}}, Protocol::Http, "api")});
-    EXPECT_SAYS(text, "{ path,url_dec -m reg '#|/[.][.]?(/|$)' }\n");
+    EXPECT_SAYS(text, "{ path,url_dec -m sub '#' }\n");
+    EXPECT_SAYS(text, "{ path -i -m reg '" + std::string(dot_segment_pattern));
     EXPECT_SAYS(text, "req.hdr(host),host_only,lower,field(1,/),rtrim(.)\n");
     // Where no path is claimed, what a path means is the backend's business.
-    EXPECT_SILENT(rendered({route_with({})}), "url_dec -m reg");
+    EXPECT_SILENT(rendered({route_with({})}), "url_dec -m sub");
+    EXPECT_SILENT(rendered({route_with({})}), "path -i -m reg");
 }
 
 TEST(HaproxyOptions, finds_guarded_paths_without_case) {

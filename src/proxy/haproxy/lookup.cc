@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
@@ -31,6 +32,8 @@ constexpr std::string_view divided = "{ var(txn.scrimp_to) -m beg '#' }";
 constexpr char any_case_mark = '?';
 /// Precedes the directory of an index file in a key. Only that exact URL matches, in any case.
 constexpr char directory_mark = '=';
+/// Precedes a path that also matches with any extension.
+constexpr char format_mark = '~';
 
 void look_for_path(Text& text, std::string_view map_path, std::string_view concat,
                    std::string_view also) {
@@ -39,16 +42,28 @@ void look_for_path(Text& text, std::string_view map_path, std::string_view conca
                                        map_path, divided, also));
 }
 
-/// Matches a path that servers may read differently: one with a `.` or `..` segment, or with a `#`,
-/// at which some servers cut the path (CVE-2023-45539).
-constexpr std::string_view ambiguous = "{ path,url_dec -m reg '#|/[.][.]?(/|$)' }";
+/// Looks up as many segments of the variable txn.scrimp_`variable` as the shape has.
+void look_for_shape(Text& text, std::string_view map_path, const PathShape& shape,
+                    std::string_view variable, std::string_view mark) {
+    const std::string url = fmt::format("var(txn.scrimp_{})", variable);
+    write_haproxy_variable(text, "path",
+                           fmt::format("{},field(1,/,{}) if {}", url, shape.names + 1, divided));
+    look_for_path(
+        text, map_path, fmt::format("{},txn.scrimp_path{}", mark, shape.slash ? ",/" : ""),
+        shape.slash ? fmt::format(" {{ {},field({},/) -m found }}", url, shape.names + 2) : "");
+}
+
+/// Some servers cut the path at a `#` (CVE-2023-45539).
+constexpr std::string_view has_fragment = "{ path,url_dec -m sub '#' }";
 
 /// Matches an invalid escape, as in /admin/%zz. Some servers ignore it.
 constexpr std::string_view undecodable = "{ path -m found } !{ path,url_dec -m found }";
 
 /// Rejects paths such as `/x/../admin`, which could bypass the application that has `/admin`.
 void write_path_lookup(Text& text, const HaproxyPort& facts, std::string_view map_path) {
-    for (const std::string_view which : {ambiguous, undecodable}) {
+    const std::string ambiguous =
+        fmt::format("{{ path -i -m reg '{}|{}' }}", dot_segment_pattern, hidden_segment_pattern);
+    for (const std::string_view which : {std::string_view(ambiguous), has_fragment, undecodable}) {
         text.line(
             fmt::format("    http-request return status 400 content-type text/plain string "
                         "'Bad Request' if {} {}",
@@ -63,21 +78,25 @@ void write_path_lookup(Text& text, const HaproxyPort& facts, std::string_view ma
                                fmt::format("var(txn.scrimp_asked),lower,rtrim(/) if {}", divided));
         look_for_path(text, map_path, fmt::format("{},txn.scrimp_path", directory_mark), "");
     }
+    if (!facts.any_case.empty()) {
+        // This is service::without_parameters().
+        write_haproxy_variable(text, "bare",
+                               fmt::format(R"('var(txn.scrimp_asked),lower,regsub("[/\x5c]+",/,g),)"
+                                           R"(regsub(";[^/]*",,g)' if {})",
+                                           divided));
+    }
     for (const auto& shape : facts.shapes) {
-        write_haproxy_variable(
-            text, "path",
-            fmt::format("var(txn.scrimp_asked),field(1,/,{}) if {}", shape.names + 1, divided));
-        const std::string_view end = shape.slash ? ",/" : "";
-        const std::string deeper =
-            shape.slash
-                ? fmt::format(" {{ var(txn.scrimp_asked),field({},/) -m found }}", shape.names + 2)
-                : "";
-        look_for_path(text, map_path, fmt::format(",txn.scrimp_path{}", end), deeper);
-        if (!facts.any_case.contains(shape)) continue;
-        write_haproxy_variable(text, "path",
-                               fmt::format("var(txn.scrimp_path),lower if {}", divided));
-        look_for_path(text, map_path, fmt::format("{},txn.scrimp_path{}", any_case_mark, end),
-                      deeper);
+        look_for_shape(text, map_path, shape, "asked", "");
+        if (facts.any_case.contains(shape))
+            look_for_shape(text, map_path, shape, "bare", {&any_case_mark, 1});
+        for (const auto& [names, dots] : facts.formats) {
+            if (shape != PathShape{names, false}) continue;
+            write_haproxy_variable(
+                text, "path",
+                fmt::format("var(txn.scrimp_bare),field(1,/,{}),field(1,.,{}) if {}", names + 1,
+                            dots + 1, divided));
+            look_for_path(text, map_path, fmt::format("{},txn.scrimp_path", format_mark), "");
+        }
     }
     look_for_path(text, map_path, "/", "");
 }
@@ -99,6 +118,10 @@ void HaproxyPort::learn(const service::HostRoutes& host) {
         shapes.insert(shape_of(each.path));
         has_index_files = has_index_files || each.directory;
         if (each.ignores_case) any_case.insert(shape_of(each.path));
+        if (!each.has_formats) continue;
+        const PathShape stem = shape_of(service::without_slash(each.path));
+        shapes.insert(stem);
+        formats.emplace(stem.names, std::ranges::count(each.path, '.'));
     }
 }
 
@@ -106,6 +129,7 @@ void HaproxyPort::add(const HaproxyPort& other) {
     depths.insert(other.depths.begin(), other.depths.end());
     shapes.insert(other.shapes.begin(), other.shapes.end());
     any_case.insert(other.any_case.begin(), other.any_case.end());
+    formats.insert(other.formats.begin(), other.formats.end());
     own_headers = own_headers || other.own_headers;
     passes_tls = passes_tls || other.passes_tls;
     has_index_files = has_index_files || other.has_index_files;
@@ -136,6 +160,10 @@ void write_haproxy_map(Text& text, const service::RoutingTable& table,
                 paths.emplace(directory_mark + lower(*each.directory), backend_of(each));
             if (each.ignores_case && each.path != "/")
                 paths.emplace(any_case_mark + lower(each.path), backend_of(each));
+            if (each.has_formats) {
+                paths.emplace(format_mark + lower(service::without_slash(each.path)),
+                              backend_of(each));
+            }
         }
     }
     for (const auto& [domain, paths] : claims) {

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "proxy/generator/text.h"
@@ -35,6 +36,8 @@ struct HaproxyPort {
     Duration silence_max{};    ///< The longest `read-timeout` of any application.
     std::vector<const service::Domain*> domains{};
     std::set<PathShape> any_case{};  ///< The shapes of the case-insensitive paths.
+    /// For the paths that receive their formats: the number of segments, and of dots.
+    std::set<std::pair<std::size_t, std::size_t>, std::greater<>> formats{};
     /// The error pages of the closed paths. An empty string stands for the default page.
     std::set<std::string_view> pages_of_closed{};
     bool passes_tls = false;       ///< True if any application has `tls-passthrough`.

@@ -11,7 +11,6 @@
 
 #include <fmt/format.h>
 
-#include "base/replace.h"
 #include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
@@ -44,19 +43,11 @@ namespace {
 /// The limit of bodies that are saved whole, unless the application has one.
 constexpr std::uint64_t buffered_bytes_max = 100 << 20;
 
-/// Also matches repeated slashes, which nginx keeps with the operator's `merge_slashes off`.
-std::string pattern_with_any_slashes(std::string_view path) {
-    std::string pattern = nginx_pattern(path);
-    replace_all(pattern, "/", "/+");
-    return pattern;
-}
-
 /// `location` is the matcher's path, or the name of a named location.
 std::string head_of(std::string_view location, const service::RouteMatcher& matcher) {
     if (location.starts_with('@') || location == "/") return fmt::format("location {}", location);
-    const auto escape = matcher.is_restricted() ? pattern_with_any_slashes : nginx_pattern;
     return fmt::format("location {} \"{}\"", matcher.ignores_case ? "~*" : "~",
-                       place_pattern(matcher, escape));
+                       place_pattern(matcher, nginx_pattern));
 }
 
 constexpr std::string_view preflights_check_location = "@scrimp_preflights_check";

@@ -38,6 +38,7 @@
 #include "proxy/generator/generator.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/place_pattern.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
@@ -454,9 +455,10 @@ class Renderer {
     /// nginx chooses the location of /admin/x/../.. as that of /, but forwards the path unchanged.
     /// A backend that does not normalize paths would then serve what is protected at /admin.
     void refuse_ambiguous_paths() {
-        text_.open(R"re(if ($request_uri ~* "^[^?#]*(/|%2f)([.]|%2e)([.]|%2e)?(/|%2f|[?#]|$)"))re");
-        text_.line("return 400;");
-        text_.close();
+        write_line_if(text_,
+                      fmt::format("$request_uri ~* \"{}|{}\"", dot_segment_pattern,
+                                  hidden_segment_pattern),
+                      "return 400;");
     }
 
     const service::RoutingTable& table_;

@@ -61,7 +61,7 @@ TEST(ClosedText, of_nginx_is_accepted_by_who_runs_as_root) {
     const auto checked = check_nginx_rendering(text, options());
     EXPECT_TRUE(checked) << checked.error().message;
     std::string other = text;
-    other.replace(other.find("/+admin(/|$)"), 7, "/+other");
+    other.replace(other.find("+admin("), 6, "+other");
     EXPECT_FALSE(check_nginx_rendering(other, options()));
 }
 

@@ -31,7 +31,9 @@ std::span<const RouteMatcher> HostRoutes::rules() const {
 const RouteMatcher* HostRoutes::match(std::string_view url) const {
     if (!url.starts_with('/')) return nullptr;
     std::size_t first = matchers_.size();
-    for (std::string_view prefix = url;; prefix = prefix.substr(0, prefix.rfind('/'))) {
+    // The key of a matcher ends at a slash or a dot of the URL, or at the end of the URL.
+    const std::string bare = without_parameters(url);
+    for (std::string_view prefix = bare;; prefix = prefix.substr(0, prefix.find_last_of("/."))) {
         for (const auto& [key, position] : entries_with(page_stem(prefix))) {
             if (position < first && matchers_[position].matches(url)) first = position;
         }

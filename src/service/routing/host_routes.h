@@ -1,6 +1,6 @@
 // The matchers of one host on one port, in the order in which the proxies try them.
 //
-// Cost: a lookup does one binary search for each segment of the URL.
+// Cost: a lookup does one binary search for each slash and dot of the URL.
 #pragma once
 
 #include <cstddef>

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <string>
 
 #include "service/application/page_path.h"
 #include "service/routing/folder_urls.h"
+#include "service/routing/format_urls.h"
 
 namespace scrimp::service {
 
@@ -17,6 +19,9 @@ RouteIndex::RouteIndex(const RoutingTable& table, std::uint16_t redirecting_port
     add_aliases();
     for (auto& [key, routes] : hosts_) {
         routes.separate_spellings();
+        // Shorter paths come first, because they decide which matcher encloses a longer one.
+        for (RouteMatcher& each : std::views::reverse(routes.matchers_))
+            each.has_formats = takes_formats(routes, each);
         std::vector<RouteMatcher> data = data_file_matchers(routes);
         std::ranges::move(data, std::back_inserter(routes.matchers_));
         if (!data.empty()) routes.sort();

@@ -46,6 +46,11 @@ bool RouteMatcher::matches(std::string_view url) const {
         return is_page_data(pattern, url);
     };
     if (is_for_data()) return std::ranges::any_of(data_files, matches_url);
+    const std::string bare = ignores_case ? without_parameters(url) : std::string(url);
+    if (contains(bare)) return true;
+    if (const std::string_view stem = without_slash(path);
+        has_formats && equal_but_for_case(std::string_view(bare).substr(0, stem.size()), stem))
+        return bare.size() == stem.size() || bare[stem.size()] == '.';
     if (has_aliases) return is_alias_of(path, url);
     return directory && equal_but_for_case(*directory, without_slash(url));
 }
@@ -67,6 +72,19 @@ bool covers_host(std::string_view domain, std::string_view host) {
 std::size_t route_priority(std::string_view domain, std::string_view path) {
     constexpr std::size_t longest = 1000;  // No domain or path has that many characters.
     return (domain.starts_with('*') ? domain.size() : longest) * longest + path.size();
+}
+
+std::string without_parameters(std::string_view path) {
+    std::string bare;
+    bool is_parameter = false;
+    bool follows_separator = false;
+    for (const char c : path) {
+        const bool is_separator = c == '/' || c == '\\';
+        is_parameter = !is_separator && (is_parameter || c == ';');
+        if (!is_parameter && !(is_separator && follows_separator)) bare += is_separator ? '/' : c;
+        follows_separator = is_separator;
+    }
+    return bare;
 }
 
 std::string normalized_request_path(std::string_view raw_path) {

@@ -24,7 +24,10 @@ struct RouteMatcher {
     std::string_view path;  ///< The entry of `paths`, or "/" for the whole host.
     const Application* application = nullptr;
     const Route* route = nullptr;  ///< Null if the path is closed, and returns 503.
+    /// True if the matcher ignores case, and also matches the URL without_parameters().
     bool ignores_case = false;
+    /// True if the matcher also receives its path with any extension, such as /users.json.
+    bool has_formats = false;
     /// True if the matcher also receives the other URLs of its file. See is_alias_of().
     bool has_aliases = false;
     /// If the path is an index file, the matcher also receives the URL of this directory.
@@ -71,6 +74,10 @@ struct RouteMatcher {
 /// Expresses the order of hosts and paths as one number, for proxies that need that. An exact name
 /// has the highest priority, then the longest wildcard, and within a host the longest path.
 [[nodiscard]] std::size_t route_priority(std::string_view domain, std::string_view path);
+
+/// Returns the path as some applications read it: servlet containers drop the `;parameters` of each
+/// segment, and WHATWG URL parsers read a backslash as a slash.
+[[nodiscard]] std::string without_parameters(std::string_view path);
 
 /// Returns the path of a URL as the proxies match it: percent-decoded, and without repeated slashes
 /// or dot segments.

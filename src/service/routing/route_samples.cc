@@ -43,6 +43,16 @@ std::vector<std::string> alternative_urls(const HostPair& hosts, const RouteMatc
         urls.emplace_back(page_stem(path)).append(page_suffix);
         urls.push_back(urls.back() + std::string(precompressed_suffixes.front()));
     }
+    if (matcher.has_formats) {
+        // A site such as /users.json takes one of these URLs from the matcher.
+        for (const HostRoutes* const host : {hosts.before, hosts.after}) {
+            if (host == nullptr) continue;
+            for (const RouteMatcher& other : host->matchers()) {
+                if (!matcher.contains(other.path) && matcher.matches(other.path))
+                    urls.emplace_back(other.path);
+            }
+        }
+    }
     if (const auto directory = directory_of_page(path)) {
         urls.emplace_back(*directory);
         urls.emplace_back(*directory).append("/");
