@@ -5,7 +5,21 @@
 
 #include <fmt/format.h>
 
+#include "proxy/generator/private_responses.h"
+
 namespace scrimp::proxy {
+
+void write_caddy_private_caching(JsonWriter& json) {
+    // RE2 has no lookahead, so the third step undoes the second where that was not needed.
+    json.raw(fmt::format(
+        R"({{"handler": "headers", "response": {{"deferred": true, "replace": {{"Cache-Control": [)"
+        R"re({{"search_regexp": "(?i){}", "replace": "${{1}}private$2"}}, )re"
+        R"({{"search_regexp": "^", "replace": "private, "}}, )"
+        R"re({{"search_regexp": "(?i)^private, (.*{}.*)", "replace": "$1"}}]}}}}}})re",
+        public_pattern, private_pattern));
+    json.raw(R"({"handler": "headers", "response": {"deferred": true, "require": {"headers": )"
+             R"({"Cache-Control": null}}, "set": {"Cache-Control": ["private"]}}})");
+}
 
 void write_caddy_lifetimes(JsonWriter& json, const ResponseHeaders& headers) {
     if (headers.lifetimes.empty()) return;

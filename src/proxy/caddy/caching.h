@@ -15,4 +15,7 @@ inline constexpr std::string_view caddy_fallback_marker = "Scrimp-Fallback";
 /// Writes the handlers for `headers.lifetimes` to an open list of handlers.
 void write_caddy_lifetimes(JsonWriter& json, const ResponseHeaders& headers);
 
+/// Writes the handlers that add `private` to the `Cache-Control` of every later response.
+void write_caddy_private_caching(JsonWriter& json);
+
 }  // namespace scrimp::proxy

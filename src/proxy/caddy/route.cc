@@ -24,6 +24,7 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "service/application/access_control.h"
 #include "service/routing/request_queue.h"
 #include "text/json_writer.h"
 
@@ -138,6 +139,7 @@ class RouteWriter {
             json_.raw(fmt::format(R"({{"handler": "vars", "{}": "{}"}})", caddy_page_variable,
                                   error_page_key(options_.error_page)));
         }
+        if (has_guard(options_)) write_caddy_private_caching(json_);
         write_caddy_client_check(json_, options_);
         if (!options_.cors_origins.empty()) cors();
         write_caddy_admission(json_, caddy_, options_);

@@ -4,6 +4,8 @@
 
 #include "base/strings.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/private_responses.h"
+#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -32,7 +34,7 @@ bool grants_lifetime(const service::Header& header) {
 
 ResponseHeaders response_headers_of(const service::Options& options) {
     ResponseHeaders headers;
-    for (const service::Header& header : options.response_headers) {
+    for (const service::Header& header : private_response_headers(options)) {
         if (!options.folder.empty() && !header.value.empty() &&
             lower(header.name) == "content-type") {
             headers.content_type = header.value;
@@ -46,7 +48,8 @@ ResponseHeaders response_headers_of(const service::Options& options) {
                         find_header(headers.lifetimes, "Expires") != nullptr;
     if (!options.folder.empty() && !is_set) {
         // Otherwise browsers reuse a file for a tenth of its age, and miss a new build.
-        headers.always.push_back({std::string(cache_control_header), "no-cache"});
+        headers.always.push_back({std::string(cache_control_header),
+                                  has_guard(options) ? "private, no-cache" : "no-cache"});
         headers.marks_errors = false;
     }
     return headers;

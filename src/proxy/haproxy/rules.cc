@@ -17,6 +17,7 @@
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/prefix.h"
+#include "proxy/generator/private_responses.h"
 #include "proxy/generator/redirects.h"
 #include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
@@ -184,6 +185,15 @@ void remove_lifetimes_from_errors(Text& text, const Options& options) {
         rule(text, fmt::format("http-response del-header {} if {{ status ge 400 }}", header.name));
     if (headers.marks_errors)
         rule(text, "http-response set-header Cache-Control no-store if { status ge 400 }");
+}
+
+/// These rules also apply to HAProxy's own responses, such as a redirect behind the guard.
+void write_private_caching(Text& text) {
+    rule(text, fmt::format(R"(http-after-response replace-header Cache-Control '(?i){}' '\1private\2')",
+                           public_pattern));
+    rule(text, fmt::format(R"(http-after-response replace-header Cache-Control '(?i)^(?!.*{})(.+)' 'private, \1')",
+                           private_pattern));
+    rule(text, "http-after-response set-header Cache-Control private unless { res.fhdr(Cache-Control) -m reg . }");
 }
 
 /// OPTIONS with an origin and the method that is asked for.
@@ -489,7 +499,8 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
              "{ var(txn.scrimp_destination) -m found }");
     }
     write_headers(text, "http-request", options.request_headers);
-    write_headers(text, "http-response", options.response_headers);
+    write_headers(text, "http-response", private_response_headers(options));
+    if (has_guard(options)) write_private_caching(text);
     remove_lifetimes_from_errors(text, options);
     if (!haproxy_has_own_headers(application)) return;
     rule(text, "http-request set-var(txn.scrimp_own_headers) bool(true)");

@@ -1,4 +1,5 @@
-// The nginx directives that keep a site's cache lifetime off its errors (generator/caching.h).
+// The nginx directives that keep a site's cache lifetime off its errors (generator/caching.h), and
+// guarded responses out of shared caches (generator/private_responses.h).
 #pragma once
 
 #include <string_view>
@@ -8,8 +9,8 @@
 
 namespace scrimp::proxy {
 
-/// Writes to the http block what write_response_headers() needs, if any site has a lifetime.
-void write_caching_map(Text& text, const service::RoutingTable& table);
+/// Writes to the http block what write_response_headers() needs for the table's sites.
+void write_caching_maps(Text& text, const service::RoutingTable& table);
 
 /// Writes the site's `response-headers` to a location. `module` is "proxy" or "grpc". A location
 /// that `is_fallback` serves a file in place of a missing one, and sends no lifetime.

@@ -134,7 +134,7 @@ class Renderer {
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
-        write_caching_map(text_, table_);
+        write_caching_maps(text_, table_);
         write_limit_key(text_, table_);
         hash_bucket();
         tls_.write_map(text_);
