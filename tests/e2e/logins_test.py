@@ -129,7 +129,8 @@ class Logins(unittest.TestCase):
             self.site("api", "git", listen_port=port), self.site("all", "*", listen_port=wild_port))
         self.wait_status("git", 302, "/admin")
         self.cluster.wait_quiet(0.5)
-        self.assertIn("remote-user", self.forged_at("other"))
+        self.assertIn("x-team", self.forged_at("other"))
+        self.assertNotIn("remote-user", self.forged_at("other"))
         for place in (("/", 0), ("/wiki/open", 0), ("/", port), ("/", wild_port)):
             self.assertEqual(self.forged_at("git", *place), set(), place)
         self.sso.stop()

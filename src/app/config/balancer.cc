@@ -355,6 +355,11 @@ constexpr auto routing_table = std::to_array<BalancerRow>({
      "[proxies](requests.md#behind-a-cdn-or-another-proxy) whose `X-Forwarded-For`, `-Proto` and "
      "`-Host` headers are trusted",
      [](const Setting& key, auto& to) { key.into(to.render.trusted_proxies); }},
+    {"identity-proxies", takes::list(takes::network, trusted_proxies_max), no_default, Shown::All,
+     Needs::Restart,
+     "proxies that authenticate visitors, and whose [identity "
+     "headers](requests.md#identity-headers) are forwarded",
+     [](const Setting& key, auto& to) { key.into(to.render.identity_proxies); }},
     {"supported-protocols", takes::list(takes::word(service::protocol_names)), in_words("all"),
      Shown::All, Needs::Reload, "route only applications with these protocols",
      [](const Setting& key, auto& to) {
@@ -402,7 +407,7 @@ void check_template(Fields& fields, Config& config) {
         config.load_balancer_config.policy.passthrough_fault = row->passthrough_fault(given.render);
     }
     config.load_balancer_config.policy.rejects_underscore_headers =
-        row != nullptr && row->confuses_underscores && !given.render.trusted_proxies.empty();
+        row != nullptr && row->confuses_underscores && proxy::trusts_headers(given.render);
     config.load_balancer_config.policy.has_cache =
         row != nullptr && row->cache_files != nullptr && given.render.http_port != 0;
     if (row == nullptr || !row->takes_template) {

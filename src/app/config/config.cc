@@ -205,13 +205,17 @@ Config read_main_file(Json& object, const std::string& path, const Environment& 
         check_balancer(fields, config);
         add_private_paths(config);
         config.load_balancer_config.policy.engine_addresses = environment.engine_addresses;
-        const auto& trusted = config.load_balancer_config.render.trusted_proxies;
-        for (const Endpoint& each : environment.engine_addresses) {
-            if (trusted.empty() || !is_allowed(each, trusted)) continue;
-            fields.refuse(
-                "load-balancer-config",
-                "trusted-proxies must not include " + each.ip_text() +
-                    ", because the container engine can make any visitor appear as that address");
+        const proxy::RenderOptions& render = config.load_balancer_config.render;
+        for (const auto& [key, trusted] :
+             {std::pair("trusted-proxies", &render.trusted_proxies),
+              std::pair("identity-proxies", &render.identity_proxies)}) {
+            for (const Endpoint& each : environment.engine_addresses) {
+                if (trusted->empty() || !is_allowed(each, *trusted)) continue;
+                fields.refuse("load-balancer-config", key +
+                                                          (" must not include " + each.ip_text()) +
+                                                          ", because the container engine can make "
+                                                          "any visitor appear as that address");
+            }
         }
     }
     fields.refuse_unknown();

@@ -17,6 +17,7 @@
 #include "proxy/caddy/hold.h"
 #include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/tls.h"
+#include "proxy/generator/asserted_headers.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/forwarded_for.h"
@@ -762,7 +763,7 @@ void write_claims(JsonWriter& json, const RenderOptions& options) {
     believe("X-Forwarded-Host", "^([A-Za-z0-9._:-]+)$", "scrimp_host", "{http.regexp.scrimp.1}");
 }
 
-std::vector<std::string> names_to_remove() {
+std::vector<std::string> names_to_remove(const RenderOptions& options) {
     std::vector<std::string> names = {"*.*"};  // PHP reads X.Real.IP as X-Real-IP.
     for (const std::string& beginning : spellings_of(removed_beginning)) {
         names.push_back(beginning + "*");
@@ -774,6 +775,11 @@ std::vector<std::string> names_to_remove() {
     };
     for (const std::string_view name : set_headers) add(name);
     for (const std::string_view name : removed_headers) add(name);
+    for (const AssertedHeaders& group : asserted_headers(options)) {
+        for (const std::string& name : all_spellings(group.names)) {
+            if (group.senders.empty() || name.find('_') != std::string::npos) names.push_back(name);
+        }
+    }
     names.insert(names.end(), connection_headers.begin(), connection_headers.end());
     for (std::string& name : names) name = lower(name);  // Else Caddy would, at each request.
     return names;
@@ -803,13 +809,20 @@ void write_caddy_request(JsonWriter& json, const RenderOptions& options) {
             R"({"header_regexp": {"Host": {"name": "scrimp", "pattern": "^(.+)[.](:[0-9]+)?$"}}})",
             set_header("Host", "{http.regexp.scrimp.1}{http.regexp.scrimp.2}"))));
     json.raw(plain_destination);
+    for (const auto& [id, names, senders] : asserted_headers(options)) {
+        if (senders.empty()) continue;
+        json.raw(
+            fmt::format(R"({{"match": [{{"not": [{{"remote_ip": {{"ranges": {}}}}}]}}], )"
+                        R"("handle": [{{"handler": "headers", "request": {{"delete": {}}}}}]}})",
+                        ranges_of({senders.begin(), senders.end()}), json_strings(names)));
+    }
     if (trusts) {
         write_claims(json, options);
         write_client_search(json, options);
     }
     json.raw(
         fmt::format(R"({{"handle": [{{"handler": "headers", "request": {{"delete": {}}}}}, {}]}})",
-                    json_strings(names_to_remove()), remember_end_of_body));
+                    json_strings(names_to_remove(options)), remember_end_of_body));
     if (trusts && !has_client_ip(options)) {
         json.raw(fmt::format(R"({{"handle": [{}]}})",
                              set_header("X-Forwarded-For", "{http.vars.client_ip}")));

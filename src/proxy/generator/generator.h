@@ -54,6 +54,8 @@ struct RenderOptions {
     /// Proxies in front of this one that are believed: what they say of the client's address, the
     /// scheme and the host, in X-Forwarded-For, -Proto and -Host.
     std::vector<Network> trusted_proxies = {};
+    /// Proxies in front of this one that authenticate visitors. Their identity headers are kept.
+    std::vector<Network> identity_proxies = {};
     /// The daemon's socket for answers to ACME challenges (app/config/sections.h); empty: none.
     std::string challenge_socket = {};
     /// The daemon's socket at which the requests of a held route wait; empty: none.
@@ -122,6 +124,11 @@ struct RenderOptions {
 
 /// Sets the certificates, and takes the paths of the fallback from them.
 void use_certificates(RenderOptions& options, std::shared_ptr<const Certificates> certificates);
+
+/// Returns true if the operator has listed any proxy whose request headers are believed.
+[[nodiscard]] inline bool trusts_headers(const RenderOptions& options) {
+    return !options.trusted_proxies.empty() || !options.identity_proxies.empty();
+}
 
 /// The port at which clients reach https_port.
 [[nodiscard]] std::uint16_t public_port(const RenderOptions& options);

@@ -307,7 +307,7 @@ class HaproxyRenderer {
         if (challenges) write_haproxy_challenge_return(text_, options_.http_port);
         generation_rules();
         identity_rules();
-        write_haproxy_request_headers(text_, options_.trusted_proxies, false);
+        write_haproxy_request_headers(text_, options_, false);
         const auto found = ports_.find(options_.http_port);
         HaproxyPort facts = found == ports_.end() ? HaproxyPort{} : found->second;
         // Trusted proxies may end TLS themselves. Their requests have the applications of
@@ -403,7 +403,7 @@ class HaproxyRenderer {
         write_haproxy_access_log(text_, options_);
         client_timeout(facts);
         if (has_challenges(port)) write_haproxy_challenge_return(text_, port);
-        write_haproxy_request_headers(text_, options_.trusted_proxies, tls);
+        write_haproxy_request_headers(text_, options_, tls);
         write_haproxy_lookup(text_, {.port = port, .map_path = options_.target_path}, facts);
         if (has_challenges(port)) write_haproxy_challenge_choice(text_, port);
         refuse_closed(facts);

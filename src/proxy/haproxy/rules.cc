@@ -8,9 +8,11 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/replace.h"
 #include "base/strings.h"
+#include "proxy/generator/asserted_headers.h"
 #include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
@@ -61,7 +63,7 @@ void write_list(Text& text, std::string_view head, const std::vector<std::string
     }
 }
 
-std::vector<std::string> network_texts(const std::vector<Network>& networks) {
+std::vector<std::string> network_texts(std::span<const Network> networks) {
     std::vector<std::string> texts;
     texts.reserve(networks.size());
     for (const Network& network : networks) texts.push_back(network.text());
@@ -189,11 +191,17 @@ void remove_lifetimes_from_errors(Text& text, const Options& options) {
 
 /// These rules also apply to HAProxy's own responses, such as a redirect behind the guard.
 void write_private_caching(Text& text) {
-    rule(text, fmt::format(R"(http-after-response replace-header Cache-Control '(?i){}' '\1private\2')",
-                           public_pattern));
-    rule(text, fmt::format(R"(http-after-response replace-header Cache-Control '(?i)^(?!.*{})(.+)' 'private, \1')",
-                           private_pattern));
-    rule(text, "http-after-response set-header Cache-Control private unless { res.fhdr(Cache-Control) -m reg . }");
+    rule(text,
+         fmt::format(R"(http-after-response replace-header Cache-Control '(?i){}' '\1private\2')",
+                     public_pattern));
+    rule(
+        text,
+        fmt::format(
+            R"(http-after-response replace-header Cache-Control '(?i)^(?!.*{})(.+)' 'private, \1')",
+            private_pattern));
+    rule(text,
+         "http-after-response set-header Cache-Control private unless { res.fhdr(Cache-Control) -m "
+         "reg . }");
 }
 
 /// OPTIONS with an origin and the method that is asked for.
@@ -227,7 +235,7 @@ bool is_unwanted(const Options& options, const DefaultHeader& header) {
 }
 
 /// Matches the headers that only the balancer may set, and those for one connection only.
-std::string pattern_of_claims() {
+std::string pattern_of_claims(const RenderOptions& options) {
     std::string pattern;
     const auto add = [&pattern](std::string_view name, std::string_view end) {
         pattern.append(pattern.empty() ? "^(" : "|")
@@ -238,7 +246,21 @@ std::string pattern_of_claims() {
     for (const std::string_view name : set_headers) add(name, "");
     for (const std::string_view name : removed_headers) add(name, "");
     for (const std::string_view name : connection_headers) add(name, "");
+    for (const auto& [id, names, senders] : asserted_headers(options)) {
+        // If the header itself may stay, only its look-alikes match.
+        for (const std::string& name : names)
+            add(name, senders.empty() ? "" : fmt::format("(?<!{})", name));
+    }
     return pattern + ")$";
+}
+
+void write_asserted_removal(Text& text, const RenderOptions& options) {
+    for (const auto& [id, names, senders] : asserted_headers(options)) {
+        if (senders.empty()) continue;
+        write_list(text, fmt::format("acl scrimp_asserts_{} src", id), network_texts(senders));
+        rule(text, fmt::format("http-request del-header '^({})$' -m reg unless scrimp_asserts_{}",
+                               fmt::join(names, "|"), id));
+    }
 }
 
 /// Makes the client's address the source of the request.
@@ -354,11 +376,13 @@ void write_stripping(Text& text, const Options& options) {
 
 }  // namespace
 
-void write_haproxy_request_headers(Text& text, const std::vector<Network>& trusted, bool tls) {
+void write_haproxy_request_headers(Text& text, const RenderOptions& options, bool tls) {
+    const std::vector<Network>& trusted = options.trusted_proxies;
     rule(text, "http-request deny deny_status 400 if !{ req.hdr(host) -m found }");
+    write_asserted_removal(text, options);  // The next rules replace the connection's address.
     if (!trusted.empty()) write_trust_rules(text, trusted, tls);
-    rule(text,
-         fmt::format("http-request del-header {} -m reg", haproxy_quoted(pattern_of_claims())));
+    rule(text, fmt::format("http-request del-header {} -m reg",
+                           haproxy_quoted(pattern_of_claims(options))));
     rule(text, "http-request add-header X-Real-IP %[src]");
     rule(text, "http-request add-header X-Forwarded-For %[src]");
     rule(text, fmt::format("http-request add-header X-Forwarded-Proto {}", tls ? "https" : "http"));

@@ -38,8 +38,8 @@ void write_haproxy_variable(Text& text, std::string_view name, std::string_view 
 inline constexpr std::string_view haproxy_secured = "{ var(txn.scrimp_secured) -m bool }";
 
 /// Writes rules for a frontend: the client's address, the headers that backends get, and the end of
-/// headers that are for one connection only. `trusted`: proxies in front that are believed.
-void write_haproxy_request_headers(Text& text, const std::vector<Network>& trusted, bool tls);
+/// headers that are for one connection only.
+void write_haproxy_request_headers(Text& text, const RenderOptions& options, bool tls);
 
 /// Writes the headers that an answer gets if the application does not send them. `but_for_own`, for
 /// a frontend: skips backends that write their own.

@@ -102,7 +102,7 @@ class Renderer {
         // nginx reads the headers before Host with the settings of the handshake's server, so every
         // server can receive those with an underscore.
         options_.removes_look_alikes =
-            options.trusted_proxies.empty() &&
+            !trusts_headers(options) &&
             std::ranges::any_of(table.routes, [](const service::Route& route) {
                 return route.application.options->underscore_headers == true;
             });

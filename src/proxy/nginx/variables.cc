@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/generator/asserted_headers.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/quoting.h"
@@ -27,11 +28,15 @@ constexpr std::array<std::string_view, default_headers.size()> variables = {
 
 constexpr std::string_view hsts_of_host = "$scrimp_hsts_of_host";
 
-/// The header as the backend sent it, for example "$upstream_http_referrer_policy".
-std::string as_sent(std::string_view header) {
+std::string header_variable(std::string_view prefix, std::string_view header) {
     std::string name = lower(header);
     std::ranges::replace(name, '-', '_');
-    return "$upstream_http_" + name;
+    return fmt::format("${}_{}", prefix, name);
+}
+
+/// The header as the backend sent it, for example "$upstream_http_referrer_policy".
+std::string as_sent(std::string_view header) {
+    return header_variable("upstream_http", header);
 }
 
 /// Matches $status and $upstream_status for the usual errors, and for status 500 that a retry has
@@ -152,11 +157,11 @@ void maps(Text& text, const NginxSticky& names, std::string_view cookie, bool tl
 }
 
 /// `variable` is 1 if `address` is a trusted proxy's, else 0.
-void write_trust(Text& text, const RenderOptions& options, std::string_view address,
+void write_trust(Text& text, std::span<const Network> proxies, std::string_view address,
                  std::string_view variable) {
     text.open(fmt::format("geo {} {}", address, variable));
     text.line("default 0;");
-    for (const Network& network : options.trusted_proxies) {
+    for (const Network& network : proxies) {
         text.line(fmt::format("{} 1;", network.text()));
     }
     text.close();
@@ -165,7 +170,7 @@ void write_trust(Text& text, const RenderOptions& options, std::string_view addr
 /// At an entry that it cannot read, nginx takes the trusted proxy that wrote it for the client. It
 /// skips an empty entry at the end.
 void write_client_variable(Text& text, const RenderOptions& options) {
-    write_trust(text, options, "$remote_addr", "$scrimp_client_trusted");
+    write_trust(text, options.trusted_proxies, "$remote_addr", "$scrimp_client_trusted");
     text.open(fmt::format("map $scrimp_trusted$scrimp_client_trusted$http_x_forwarded_for {}",
                           nginx_request(options, false).client));
     text.line(fmt::format("default {};", unknown_client));
@@ -177,7 +182,7 @@ void write_client_variable(Text& text, const RenderOptions& options) {
 
 /// The headers count only if the connection comes from a trusted proxy, whatever address it names.
 void write_trusted_variables(Text& text, const RenderOptions& options) {
-    write_trust(text, options, "$realip_remote_addr", "$scrimp_trusted");
+    write_trust(text, options.trusted_proxies, "$realip_remote_addr", "$scrimp_trusted");
     write_client_variable(text, options);
     text.open("map $scrimp_trusted$http_x_forwarded_proto $scrimp_scheme");
     text.line("default $scheme;");
@@ -199,6 +204,21 @@ void write_trusted_variables(Text& text, const RenderOptions& options) {
     text.line("\"~^httphttp/[.]well-known/(acme-challenge/|scrimplb/generation$)\" '';");
     text.line("~^httphttp/ 1;");
     text.close();
+}
+
+/// Defines a variable for each header, which is empty unless a listed proxy has sent the request.
+void write_asserted_variables(Text& text, const RenderOptions& options) {
+    for (const auto& [id, names, senders] : asserted_headers(options)) {
+        if (senders.empty()) continue;
+        const std::string is_listed = fmt::format("$scrimp_asserts_{}", id);
+        write_trust(text, senders,
+                    options.trusted_proxies.empty() ? "$remote_addr" : "$realip_remote_addr",
+                    is_listed);
+        for (const std::string& name : names) {
+            text.line(fmt::format("map {} {} {{ 1 {}; }}", is_listed,
+                                  header_variable("scrimp", name), header_variable("http", name)));
+        }
+    }
 }
 
 void write_hsts_by_host(Text& text, std::span<const service::Domain> without) {
@@ -259,6 +279,12 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
     }
     for (const std::string_view name : removed_headers) write(name, "''");
     for (const std::string_view name : connection_headers) write(name, "''");
+    const auto asserted = asserted_headers(options);
+    for (const auto& [id, names, senders] : asserted) {
+        if (options.is_cache_origin) break;  // The site's own server has applied these rules.
+        for (const std::string& name : names)
+            write(name, senders.empty() ? "''" : header_variable("scrimp", name));
+    }
     for (const auto& [name, value] : own) {
         text.line(fmt::format("{}_set_header {} {};", module, name, nginx_quoted(value)));
     }
@@ -266,6 +292,8 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
     std::vector<std::string_view> names{"Content-Length", "Transfer-Encoding"};
     names.insert(names.end(), set_headers.begin(), set_headers.end());
     names.insert(names.end(), removed_headers.begin(), removed_headers.end());
+    for (const AssertedHeaders& each : asserted)
+        names.insert(names.end(), each.names.begin(), each.names.end());
     for (const service::Header& each : own) names.emplace_back(each.name);
     std::set<std::string> look_alikes;
     for (const std::string_view name : names) {
@@ -315,6 +343,7 @@ void write_variables(Text& text, const RenderOptions& options,
     write_answer_variables(text);
     write_nginx_variable(text, "scrimp_site", "");
     if (!options.trusted_proxies.empty()) write_trusted_variables(text, options);
+    write_asserted_variables(text, options);
     if (!without_hsts.empty()) write_hsts_by_host(text, without_hsts);
     text.open("geo $scrimp_local");
     text.line("default 0;");

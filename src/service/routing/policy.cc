@@ -210,7 +210,8 @@ std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
         return "tls-passthrough: " + passthrough_fault;
     }
     if (rejects_underscore_headers && application.options->underscore_headers == true)
-        return "underscore-headers: this balancer's proxy cannot combine it with trusted-proxies";
+        return "underscore-headers: this balancer's proxy cannot combine it with trusted-proxies "
+               "or identity-proxies";
     if (auto reason = hidden_visitor_refusal(engine_addresses, *application.options)) return reason;
     if (!unheeded.empty()) {
         const std::vector<std::string_view> keys = essential_keys(*application.options);
