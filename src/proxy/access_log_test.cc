@@ -61,20 +61,13 @@ TEST(AccessLog, is_off_by_default) {
     EXPECT_EQ(nginx_access_log_in(logged_text("nginx", options)), "");
 }
 
-TEST(AccessLog, is_added_to_the_operators_logs_of_nginx_or_in_each_server) {
-    RenderOptions options = logging();
+TEST(AccessLog, replaces_the_operators_logs_in_each_server_of_nginx) {
     const std::string line =
-        "access_log \"" + std::string(access_log) + "\" scrimp_access buffer=32k flush=100ms";
-    const std::string beside = logged_text("nginx", options);
-    EXPECT_EQ(times(beside, "\n" + line + " if=$scrimp_logged;\n"), 1U);
-    EXPECT_EQ(times(beside, line), 1U);
-    EXPECT_EQ(nginx_access_log_in(beside), access_log);
-    for (const NginxLog log : {NginxLog::Off, NginxLog::Missing}) {
-        options.learned = nginx_http_sentence({.log = log});
-        const std::string text = logged_text("nginx", options);
-        EXPECT_EQ(times(text, "    " + line + ";\n"), times(text, "set $scrimp_logged 1;"));
-        EXPECT_EQ(times(text, line), 3U);
-    }
+        "access_log \"" + std::string(access_log) + "\" scrimp_access buffer=32k flush=100ms;";
+    const std::string text = logged_text("nginx", logging());
+    EXPECT_EQ(times(text, "\n    " + line), 3U);
+    EXPECT_EQ(times(text, "\naccess_log"), 0U);
+    EXPECT_EQ(nginx_access_log_in(text), access_log);
 }
 
 TEST(AccessLog, names_applications_of_nginx_as_they_are_called) {
@@ -94,16 +87,12 @@ TEST(AccessLog, matches_long_names_in_nginx_by_a_pattern) {
 }
 
 TEST(AccessLog, is_read_back_with_the_path_of_the_configuration_only) {
-    for (const NginxLog log : {NginxLog::Named, NginxLog::Off}) {
-        RenderOptions options = logging();
-        options.learned = nginx_http_sentence({.log = log});
-        const std::string text = logged_text("nginx", options);
-        options.learned.clear();
-        const auto read = check_nginx_rendering(text, options);
-        EXPECT_TRUE(read) << read.error().message;
-        options.access_log_path = "/etc/shadow";
-        EXPECT_FALSE(check_nginx_rendering(text, options));
-    }
+    RenderOptions options = logging();
+    const std::string text = logged_text("nginx", options);
+    const auto read = check_nginx_rendering(text, options);
+    EXPECT_TRUE(read) << read.error().message;
+    options.access_log_path = "/etc/shadow";
+    EXPECT_FALSE(check_nginx_rendering(text, options));
 }
 
 TEST(AccessLog, has_no_headers_of_requests_in_caddy) {

@@ -258,41 +258,29 @@ TEST(ProxyTraffic, reads_haproxy_s_statistics_by_http_wherever_a_chunk_ends) {
     EXPECT_EQ(counted.of("web").requests, 45U);
 }
 
-TEST(NginxTrafficLog, is_added_to_the_operator_s_logs) {
+TEST(NginxTrafficLog, is_written_by_each_server) {
     const RenderOptions without{.tls_chain_path = "/etc/ssl/chain.pem",
                                 .tls_key_path = "/etc/ssl/key.pem"};
     service::Route guarded = counted_route("shop");
     guarded.application.options =
         service::SharedOptions(service::Options{.sticky_cookie = "s", .paths = {"/admin"}});
     const service::RoutingTable table{.revision = 1, .routes = {guarded, counted_route("web")}};
-    EXPECT_EQ(render_nginx(table, without)->text.find("access_log syslog"), std::string::npos);
+    EXPECT_EQ(render_nginx(table, without)->text.find("traffic.sock"), std::string::npos);
 
     RenderOptions with = without;
     with.traffic_socket = "/run/scrimplb/traffic.sock";
-    const auto places_of_log = [&](NginxLog log) {
-        with.learned = nginx_http_sentence({.log = log});
-        const std::string text = render_nginx(table, with)->text;
-        EXPECT_TRUE(check_nginx_rendering(text, with));
-        EXPECT_EQ(nginx_http_in(text).log, log);
-        EXPECT_NE(text.find("set $scrimp_site scrimp_shop;"), std::string::npos);
-        std::size_t in_http = 0;
-        std::size_t in_servers = 0;
-        for (auto at = text.find("access_log syslog:"); at != std::string::npos;
-             at = text.find("access_log syslog:", at + 1)) {
-            ++(text[at - 1] == '\n' ? in_http : in_servers);
-        }
-        return std::pair(in_http, in_servers);
-    };
-    EXPECT_EQ(places_of_log(NginxLog::Named), std::pair(std::size_t{1}, std::size_t{0}));
-    EXPECT_EQ(places_of_log(NginxLog::Off), std::pair(std::size_t{0}, std::size_t{2}));
-    EXPECT_EQ(places_of_log(NginxLog::Missing), std::pair(std::size_t{0}, std::size_t{0}));
+    const std::string text = render_nginx(table, with)->text;
+    EXPECT_TRUE(check_nginx_rendering(text, with));
+    EXPECT_NE(text.find("set $scrimp_site scrimp_shop;"), std::string::npos);
+    EXPECT_EQ(text.find("\naccess_log"), std::string::npos);
+    const std::string line = "\n    access_log syslog:server=unix:" + with.traffic_socket;
+    EXPECT_LT(text.find(line), text.rfind(line));
 }
 
 TEST(NginxTrafficLog, declares_its_variable_without_any_site) {
     RenderOptions options{.tls_chain_path = "/etc/ssl/chain.pem",
                           .tls_key_path = "/etc/ssl/key.pem"};
     options.traffic_socket = "/run/scrimplb/traffic.sock";
-    options.learned = nginx_http_sentence({.log = NginxLog::Off});
     EXPECT_NE(render_nginx({}, options).value().text.find(" $scrimp_site {"), std::string::npos);
 }
 

@@ -60,10 +60,13 @@ std::string caddy_error_log(std::string_view access_log) {
 }
 
 void write_caddy_logs(JsonWriter& json, const RenderOptions& options) {
-    if (!has_caddy_entries(options)) return;
     json.begin_object("logging");
     json.begin_object("logs");
-    json.raw_field("default", fmt::format(R"({{"exclude": {}}})", caddy_access_logger));
+    // The errors of a single request contain the client's address and the URL.
+    constexpr std::string_view request_loggers = R"(["http.log", "http.handlers"])";
+    json.raw_field("default", fmt::format(R"({{"exclude": {}}})", options.access_log_path.empty()
+                                                                      ? request_loggers
+                                                                      : caddy_access_logger));
     write_caddy_traffic_log(json, options);
     write_access_log(json, options);
     write_error_log(json, caddy_error_log(options.access_log_path));

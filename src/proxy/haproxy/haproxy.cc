@@ -192,7 +192,6 @@ class HaproxyRenderer {
     void defaults() {
         text_.line(fmt::format("defaults {}", haproxy_defaults));
         rule("mode http");
-        write_haproxy_log(text_, options_);
         rule("option dontlognull");
         rule("option idle-close-on-response");
         // A request whose visitor has left would otherwise wait for up to an hour.

@@ -48,12 +48,6 @@ constexpr std::string_view haproxy_access_format =
 
 }  // namespace
 
-void write_haproxy_log(Text& text, const RenderOptions& options) {
-    if (!options.access_log_path.empty()) return;
-    text.line("    log global");
-    text.line("    option httplog");
-}
-
 void write_haproxy_access_log(Text& text, const RenderOptions& options) {
     if (options.access_log_path.empty()) return;
     // HAProxy's own notices are no JSON, and less severe than `err`. The lines go out as `info`.

@@ -15,10 +15,6 @@ namespace scrimp::proxy {
 // request until its end, so the frontend's rules do that. Nothing of a request's headers is in the
 // log but the host, the User-Agent and the Referer.
 
-/// Writes to the defaults for HTTP. Without a RenderOptions::access_log_path the operator's
-/// `global` section decides where lines go.
-void write_haproxy_log(Text& text, const RenderOptions& options);
-
 /// Writes to a frontend, before any rule that answers; nothing without an access_log_path.
 void write_haproxy_access_log(Text& text, const RenderOptions& options);
 

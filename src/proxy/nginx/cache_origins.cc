@@ -10,7 +10,6 @@
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
-#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
@@ -74,11 +73,6 @@ map "$status $http_scrimp_cache" $scrimp_cache_failure {
 })nginx";
 
 RenderOptions origin_settings(RenderOptions options) {
-    NginxHttp http = nginx_http(options);
-    // An origin has logs of its own, so that the operator's do not show each request twice.
-    if (http.log == NginxLog::Named) http.log = NginxLog::Off;
-    options.learned = nginx_http_sentence(http);
-    options.access_log_path.clear();
     options.trusted_proxies.clear();
     options.is_cache_origin = true;
     return options;
@@ -126,10 +120,8 @@ void write_origin(Text& text, const RenderOptions& options, const NginxSites& si
     text.line("real_ip_header X-Real-IP;");
     write_server_defaults(text, options);
     write_nginx_traffic(text, options, "");
-    const bool has_queue = queues_requests(options, origin.route.application);
-    if (has_queue) write_server_slot_log(text, options);
-    if (!has_queue && (options.traffic_socket.empty() || nginx_http(options).log != NginxLog::Off))
-        text.line("access_log off;");
+    write_nginx_access(text, options);
+    if (queues_requests(options, origin.route.application)) write_server_slot_log(text, options);
     const auto lifetime =
         std::chrono::ceil<std::chrono::seconds>(site.cache_lifetime.value_or(Duration::zero()));
     text.line(fmt::format("set $scrimp_cache_default {};", lifetime.count()));

@@ -40,12 +40,6 @@ std::string slot_counter(const service::Application& application) {
                        concurrency_key(application));
 }
 
-void write_slot_log(Text& text, const RenderOptions& options) {
-    text.line(
-        fmt::format("access_log syslog:server=unix:{},nohostname scrimp_slot if=$scrimp_slot;",
-                    slot_socket_of(options.hold_socket)));
-}
-
 }  // namespace
 
 RenderOptions with_nginx_capacity(RenderOptions options, const service::RoutingTable& table) {
@@ -87,7 +81,6 @@ void write_concurrency_zones(Text& text, const RenderOptions& options,
     if (options.hold_socket.empty()) return;
     write_nginx_variable(text, "scrimp_slot", "");
     text.line(slot_log_format);
-    if (nginx_http(options).log == NginxLog::Named) write_slot_log(text, options);
 }
 
 void write_counted_site(Text& text, std::string_view site) {
@@ -120,12 +113,10 @@ void write_slot_trial(Text& text, const service::Application& application) {
     text.line("try_files /none =204;");
 }
 
-bool has_nginx_slot_log(std::string_view text) {
-    return text.find(slot_log_format) != std::string_view::npos;
-}
-
 void write_server_slot_log(Text& text, const RenderOptions& options) {
-    if (nginx_http(options).log != NginxLog::Named) write_slot_log(text, options);
+    text.line(
+        fmt::format("access_log syslog:server=unix:{},nohostname scrimp_slot if=$scrimp_slot;",
+                    slot_socket_of(options.hold_socket)));
 }
 
 void write_site_share(Text& text, const RenderOptions& options, bool is_long_lived) {

@@ -52,7 +52,6 @@ void write_counted_application(Text& text, const service::Application& applicati
 void write_slot(Text& text, const service::Application& application);
 /// Writes to the subrequest's location for requests without a slot: counts or rejects them.
 void write_slot_trial(Text& text, const service::Application& application);
-[[nodiscard]] bool has_nginx_slot_log(std::string_view text);
 /// Writes to a server that has an application with a queue.
 void write_server_slot_log(Text& text, const RenderOptions& options);
 

@@ -17,8 +17,6 @@ constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view lifetime_ms = " keepalive_time in ms ";
 constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
-constexpr std::string_view log_off = " access_log (off)";
-constexpr std::string_view log_missing = " access_log (none)";
 
 /// A longer time is ignored, so that a forged sentence cannot extend our own limit.
 std::optional<std::chrono::milliseconds> read_lifetime(std::string_view line) {
@@ -43,9 +41,6 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
         return NginxHttp{.limits_bodies = has(body_size),
                          .sizes_buckets = has(bucket_size),
                          .sizes_headers = has(header_size),
-                         .log = has(log_off)       ? NginxLog::Off
-                                : has(log_missing) ? NginxLog::Missing
-                                                   : NginxLog::Named,
                          .limits_connections = has(connection_limit),
                          .needs_stream_block = has(stream_block),
                          .limits_streams = has(stream_limit),
@@ -66,8 +61,6 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.limits_bodies) sentence += body_size;
     if (http.sizes_buckets) sentence += bucket_size;
     if (http.sizes_headers) sentence += header_size;
-    if (http.log == NginxLog::Off) sentence += log_off;
-    if (http.log == NginxLog::Missing) sentence += log_missing;
     if (http.limits_connections) sentence += connection_limit;
     if (http.needs_stream_block) sentence += stream_block;
     if (http.limits_streams) sentence += stream_limit;

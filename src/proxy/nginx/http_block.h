@@ -6,7 +6,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,14 +17,10 @@ namespace scrimp::proxy {
 /// The lifetime of TLS connections where they could otherwise outlive a reload.
 inline constexpr std::chrono::minutes nginx_connection_lifetime{1};
 
-/// The block's access_log.
-enum class NginxLog : std::uint8_t { Named, Off, Missing };
-
 struct NginxHttp {
-    bool limits_bodies = false;  ///< client_max_body_size.
-    bool sizes_buckets = false;  ///< server_names_hash_bucket_size.
-    bool sizes_headers = false;  ///< large_client_header_buffers.
-    NginxLog log = NginxLog::Named;
+    bool limits_bodies = false;       ///< client_max_body_size.
+    bool sizes_buckets = false;       ///< server_names_hash_bucket_size.
+    bool sizes_headers = false;       ///< large_client_header_buffers.
     bool limits_connections = false;  ///< limit_conn.
     /// nginx reads our file for the main block, and the operator has no stream block.
     bool needs_stream_block = false;

@@ -12,7 +12,6 @@
 #include "base/replace.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
-#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/upstream_names.h"
@@ -34,20 +33,12 @@ constexpr std::string_view access_format =
 
 constexpr std::string_view log_words = "access_log \"";
 
-/// The buffer saves a system call for each request of a busy site.
-std::string access_line(const RenderOptions& options, std::string_view condition) {
-    return fmt::format("{}{}\" scrimp_access buffer=32k flush=100ms{};", log_words,
-                       options.access_log_path, condition);
-}
-
 }  // namespace
 
 void write_nginx_access_log(Text& text, const RenderOptions& options,
                             const service::RoutingTable& table,
                             const std::vector<std::string>& upstream_names) {
     if (options.access_log_path.empty()) return;
-    // For the operator's own servers.
-    write_nginx_variable(text, "scrimp_logged", "");
     // The name of an upstream is that of its application, but for capital letters and numbers.
     text.open(nginx_application_map);
     text.line("default '';");
@@ -69,15 +60,19 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     std::string format(access_format);
     if (has_caches(table)) replace_all(format, "$upstream_addr", "$scrimp_upstream");
     text.line(format);
-    if (nginx_http(options).log == NginxLog::Named) {
-        text.line(access_line(options, " if=$scrimp_logged"));
-    }
 }
 
 void write_nginx_access(Text& text, const RenderOptions& options) {
-    if (options.access_log_path.empty()) return;
-    text.line("set $scrimp_logged 1;");
-    if (nginx_http(options).log != NginxLog::Named) text.line(access_line(options, ""));
+    const std::string& path = options.access_log_path;
+    if (path.empty() || options.is_cache_origin) {
+        // `access_log off` would also disable the server's reports to the node.
+        text.line("access_log syslog:server=unix:/dev/null combined if=0;");
+    } else {
+        // The buffer saves a system call for each request of a busy site.
+        text.line(fmt::format("{}{}\" scrimp_access buffer=32k flush=100ms;", log_words, path));
+    }
+    // The error of a single request contains the client's address and the URL.
+    if (path.empty()) text.line("error_log stderr alert;");
 }
 
 std::string nginx_access_log_in(std::string_view text) {
@@ -184,17 +179,12 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_
     if (has_caches) write_nginx_variable(text, "scrimp_hop", "");
     text.line(
         fmt::format("{}{}';", log_format, has_caches ? "|$scrimp_hop$scrimp_cache_status" : ""));
-    if (nginx_http(options).log == NginxLog::Named) text.line(log_line(options));
-}
-
-bool has_nginx_traffic_log(std::string_view text) {
-    return text.find(log_format.substr(0, log_format.find('$'))) != std::string_view::npos;
 }
 
 void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,
                          std::string_view application) {
     if (!site.empty()) write_nginx_site(text, options, site, application);
-    if (options.traffic_socket.empty() || nginx_http(options).log == NginxLog::Missing) return;
+    if (options.traffic_socket.empty()) return;
     const std::string link = traffic_link_of(options.traffic_socket);
     if (options.is_cache_origin) text.line(fmt::format("set $scrimp_hop {};", origin_word));
     // These servers open no files but the link. Without a cache each test is a system call.
@@ -209,13 +199,13 @@ void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_v
     text.open(fmt::format("if (-f {})", link));
     text.line("set $scrimp_told 1;");
     text.close();
-    if (nginx_http(options).log == NginxLog::Off) text.line(log_line(options));
+    text.line(log_line(options));
 }
 
 void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site,
                       std::string_view application) {
     text.line(fmt::format("set $scrimp_site {};", site));
-    if (application.empty() || options.access_log_path.empty()) return;
+    if (application.empty() || options.access_log_path.empty() || options.is_cache_origin) return;
     text.line(fmt::format("set $scrimp_application {};", application));
 }
 

@@ -14,8 +14,7 @@ namespace scrimp::proxy {
 // The access log that names the application and the backend of each request: a line of JSON, with
 // the members of Caddy's own log, which GoAccess and lnav know.
 //
-// It is added to the logs of the operator's http block, and goes to each of our servers only if
-// that block has none. A worker writes a line within 0.1 s of the end of each request.
+// A worker writes a line within 0.1 s of the end of each request.
 // Nothing of a request's headers is in it but the host, the User-Agent and the Referer.
 
 /// The head of the map that names the application of a request. Its entries have the names that
@@ -28,7 +27,8 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
                             const service::RoutingTable& table,
                             const std::vector<std::string>& upstream_names);
 
-/// Writes to a server block.
+/// Writes to a server block, which then does not inherit the operator's access logs. Without
+/// RenderOptions::access_log_path, no log records the server's requests.
 void write_nginx_access(Text& text, const RenderOptions& options);
 
 /// The path of the access log in a rendered text; empty if there is none.
@@ -39,15 +39,10 @@ void write_nginx_access(Text& text, const RenderOptions& options);
 // A worker sends a datagram to the daemon's socket, and never waits: if the socket's queue is full,
 // the line is lost. Once a second it looks at the daemon's link, which says what is to be told
 // (proxy/generator/traffic.h).
-//
-// The log is added to those of the operator's http block, and goes to each of our servers only if
-// that block has none. A server with a log of its own would not have the others.
 
 /// Writes to the http block. Writes nothing without a RenderOptions::traffic_socket, like the
 /// others. With caches, the site's server reports a request, and its origin reports the attempts.
 void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches = false);
-
-[[nodiscard]] bool has_nginx_traffic_log(std::string_view text);
 
 /// Writes to a server block. `site`: the upstream that all of its requests have, or a variable;
 /// empty: write_nginx_site() names it.

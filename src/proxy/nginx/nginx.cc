@@ -15,7 +15,7 @@
 //
 // Directives are inside our own blocks unless nginx allows them only in http. A directive in http
 // that the operator's nginx.conf has too would be a fatal duplicate (NginxHttp). Settings that we
-// leave out (logs, read timeouts, a limit of bodies) are inherited from the operator's
+// leave out (read timeouts, a limit of bodies) are inherited from the operator's
 // configuration.
 //
 // Cost: linear in the table.
@@ -455,10 +455,10 @@ class Renderer {
     /// nginx chooses the location of /admin/x/../.. as that of /, but forwards the path unchanged.
     /// A backend that does not normalize paths would then serve what is protected at /admin.
     void refuse_ambiguous_paths() {
-        write_line_if(text_,
-                      fmt::format("$request_uri ~* \"{}|{}\"", dot_segment_pattern,
-                                  hidden_segment_pattern),
-                      "return 400;");
+        write_line_if(
+            text_,
+            fmt::format("$request_uri ~* \"{}|{}\"", dot_segment_pattern, hidden_segment_pattern),
+            "return 400;");
     }
 
     const service::RoutingTable& table_;

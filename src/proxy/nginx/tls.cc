@@ -429,6 +429,7 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
     text.line("ssl_reject_handshake on;");
     // These settings apply to a handshake until nginx knows the requested name.
     write_tls_profile(text, options_, session_cache_);
+    text.line("access_log off;");
     // After a handshake for a known name, a request can still name an unknown one. Without this
     // line nginx would serve its own files.
     text.line("return 421;");

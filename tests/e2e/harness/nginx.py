@@ -4,6 +4,7 @@ Reloads are counted in nginx's own error log, worker generations by process id.
 """
 
 import datetime
+import json
 import os
 import re
 import resource
@@ -30,9 +31,6 @@ events {{
 }}
 http {{
 {http}access_log {prefix}/access.log;
-map $status $failed {{ ~^[123] 0; default 1; }}
-log_format failed '$status $request_uri $upstream_addr';
-access_log {prefix}/failed.log failed if=$failed;
 client_body_temp_path {prefix}/body;
 proxy_temp_path {prefix}/proxy;
 fastcgi_temp_path {prefix}/fastcgi;
@@ -67,6 +65,7 @@ class Nginx(Proxy):
         self.target = os.path.join(self.prefix, "conf.d", "scrimplb.conf")
         self.stream_target = os.path.join(self.prefix, "streams.conf")
         self.error_log = os.path.join(self.prefix, "error.log")
+        self.failures = {}
         # Started by root, workers would otherwise be a user who may not enter our prefix.
         user = "user root;\n" if os.geteuid() == 0 else ""
         modules = f"load_module {STREAM_MODULE};\n" if os.path.exists(STREAM_MODULE) else ""
@@ -117,8 +116,14 @@ class Nginx(Proxy):
         return re.findall(r".*\[emerg\].*", self.log())
 
     def failed_requests(self):
-        """Status, place and the upstreams that were tried."""
-        return read(os.path.join(self.prefix, "failed.log"))
+        """Status, place and the upstreams that were tried, in the order of the request log. Lines
+        stay in the result after the log's rotation."""
+        for name in ("requests.log.1", "requests.log"):
+            text = read(os.path.join(self.prefix, name))
+            self.failures.update(dict.fromkeys(re.findall(r'^.*"status":[45]\d\d}$', text, re.M)))
+        entries = map(json.loads, self.failures)
+        return "".join(f"{each['status']} {each['request']['uri']} "
+                       f"{each['upstream'].partition('/')[2] or '-'}\n" for each in entries)
 
     def routes(self):
         return routes_of(self.text())

@@ -16,7 +16,6 @@
 #include "app/engines/nginx/shadow.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
-#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
@@ -230,11 +229,6 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     CheckVerdict verdict{.said =
                              shadow.with_original_names(without_log_prefixes(judgement->output))};
     verdict.said.insert(0, explain_missing_module(verdict.said, shadow.targets()));
-    // Only a text with a log of its own depends on the operator's.
-    if (!proxy::has_nginx_traffic_log(text) && !proxy::has_nginx_slot_log(text) &&
-        proxy::nginx_access_log_in(text).empty()) {
-        http.log = {};
-    }
     if (http != proxy::nginx_http_in(text)) {
         verdict.said += proxy::nginx_http_sentence(http) + "\n";
     }

@@ -197,12 +197,10 @@ constexpr std::string_view body_size = "client_max_body_size";
 constexpr std::string_view bucket_size = "server_names_hash_bucket_size";
 constexpr std::string_view header_size = "large_client_header_buffers";
 constexpr std::string_view variables_size = "variables_hash_max_size";
-constexpr std::string_view access_log = "access_log";
 constexpr std::string_view connection_limit = "limit_conn";
 constexpr std::string_view connection_lifetime = "keepalive_time";
-constexpr std::array read_directives = {body_size,          bucket_size, header_size,
-                                        variables_size,     access_log,  connection_limit,
-                                        connection_lifetime};
+constexpr std::array read_directives = {body_size,      bucket_size,      header_size,
+                                        variables_size, connection_limit, connection_lifetime};
 
 std::optional<std::chrono::milliseconds> short_lifetime_of(const NginxDirective& directive) {
     if (directive.parameters.empty()) return std::nullopt;
@@ -215,23 +213,15 @@ std::optional<std::chrono::milliseconds> short_lifetime_of(const NginxDirective&
     return std::chrono::floor<std::chrono::milliseconds>(*time);
 }
 
-/// Takes one more access_log of the block: `off` holds despite others.
-void read_log(const NginxDirective& directive, proxy::NginxLog& log) {
-    const bool is_off = !directive.parameters.empty() && directive.parameters.front() == "off";
-    if (is_off) log = proxy::NginxLog::Off;
-    if (log == proxy::NginxLog::Missing) log = proxy::NginxLog::Named;
-}
-
 }  // namespace
 
 proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& target) {
-    proxy::NginxHttp http{.log = proxy::NginxLog::Missing};
+    proxy::NginxHttp http;
     const NginxIncludes includes(full_path(main).parent_path(), target);
     visit_nginx_blocks(main, includes, read_directives, [&](const NginxSetting& setting) {
         const std::string_view name = setting.directive.name;
         if (setting.block == "stream" && name == connection_limit) http.limits_streams = true;
         if (setting.block != "http") return;
-        if (name == access_log) return read_log(setting.directive, http.log);
         if (name == body_size) http.limits_bodies = true;
         if (name == bucket_size) http.sizes_buckets = true;
         if (name == header_size) http.sizes_headers = true;
