@@ -80,7 +80,7 @@ class Responses(CachedSiteCase):
 
     def test_an_identified_visitor_shares_only_explicitly_public_responses(self):
         self.serve(cache=True)
-        for name in ("Cookie", "Authorization", "X-Api-Key"):
+        for name in ("Cookie", "Authorization"):
             url = self.stored(HOUR)
             self.assertEqual([self.origin(url, {name: each}) for each in "aab"], 3 * ["MISS"])
             self.assertEqual(self.get(url).body, "v1 for anybody")
@@ -91,20 +91,40 @@ class Responses(CachedSiteCase):
             url = page(*headers)
             self.assertEqual([self.origin(url, ALICE) for _ in range(2)], 2 * ["MISS"], headers)
 
+    def test_a_request_with_an_unknown_header_neither_reads_nor_fills_the_cache(self):
+        self.serve(**{"cache-lifetime": "1h"})
+        for name in ("X-Api-Key", "X-Session", "Token"):
+            url = page(PUBLIC)
+            sources = [self.origin(url, each) for each in ({name: "a"}, {}, {name: "b"}, {})]
+            self.assertEqual(sources, ["BYPASS", "MISS", "BYPASS", "HIT"], name)
+        self.assertEqual(self.origin(url, {"User-Agent": "a", "Sec-Fetch-Dest": "document"}), "HIT")
+
+    def test_response_headers_do_not_make_a_private_page_public(self):
+        self.serve(cache=True, **{"response-headers": {"Cache-Control": "public, max-age=60"}})
+        self.assertEqual(self.origin(self.stored()), "HIT")
+        self.assertEqual(self.origin(self.stored("Cache-Control: private")), "MISS")
+        url = page()
+        self.assertEqual([self.get(url, each).body for each in (ALICE, BOB)],
+                         ["v1 for session=alice", "v1 for session=bob"])
+
     def test_a_request_cannot_poison_a_page(self):
         self.serve(cache=True)
         forged = {name: "evil.example" for name in (
             "X-Forwarded-Host", "X-Original-Host", "X-Forwarded-Proto", "X-Forwarded-Port",
             "X-Real-IP", "X-Forwarded-For", "X-Original-URL", "Forwarded", "X_Forwarded_Host",
             "Scrimp-Cache")}
-        url = page(HOUR)
-        self.assertEqual(self.origin(url, forged), "MISS")
-        received, = self.blog.received(url)
         host = f"{BLOG}:{self.cluster.nginx.https_port}"
-        self.assertNotRegex(str(received), "(?i)evil|scrimp-cache|original")
-        self.assertEqual([received[name] for name in (
-            "Host", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-For")],
-            [host, host, "https", "127.0.0.1"])
+        for name, value in forged.items():
+            url = page(HOUR)
+            source = self.origin(url, {name: value})
+            received, = self.blog.received(url)
+            if name == "Scrimp-Cache":
+                self.assertEqual(source, "BYPASS")
+                continue
+            self.assertNotRegex(str(received), "(?i)evil|scrimp-cache|original")
+            self.assertEqual([received[name] for name in (
+                "Host", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-For")],
+                [host, host, "https", "127.0.0.1"])
         for request in ({"headers": {"Host": f"{BLOG}:1337"}}, {"body": b"q=evil"},
                         {"headers": {"Origin": "https://evil.example"}}, {"method": "HEAD"},
                         {"headers": {"X-HTTP-Method-Override": "DELETE"}},
@@ -199,10 +219,10 @@ class Settings(CachedSiteCase):
         self.serve(cache=True)
         self.assertEqual(self.origin(self.stored(HOUR)), "HIT")
         self.assertEqual(self.origin(self.stored(HOUR, "Set-Cookie: a=b")), "MISS")
-        self.assertEqual(self.origin(self.stored(HOUR, "Vary: X-A"), {"X-A": "b"}), "MISS")
+        self.assertEqual(self.origin(self.stored(HOUR, "Vary: DNT"), {"DNT": "1"}), "MISS")
         url = page(HOUR)
-        self.get(url, {"X_Original_Host": "evil.example", "x_forwarded-host": "evil.example"})
-        self.assertNotIn("evil", str(self.blog.received(url)[0]))
+        forged = {"X_Original_Host": "evil.example", "x_forwarded-host": "evil.example"}
+        self.assertEqual([self.origin(url, forged), self.origin(url)], ["BYPASS", "MISS"])
 
     def test_a_limit_without_a_queue_applies_to_a_page_that_skips_the_cache(self):
         main = pathlib.Path(self.cluster.nginx.main)
@@ -222,7 +242,7 @@ class Settings(CachedSiteCase):
     def test_a_local_program_cannot_guess_the_origin(self):
         self.serve(cache=True)
         text = pathlib.Path(self.cluster.nginx.target).read_text()
-        epoch = int(re.search(r'proxy_cache_key "(\d+)', text)[1])
+        epoch = int(re.search(r'proxy_cache_key "v2 (\d+)', text)[1])
         self.assertGreater(epoch, 2 ** 51)
         for guess, status in ((epoch, 200), (epoch + 1, 204)):
             origin = http.client.HTTPConnection("127.84.0.0", self.cluster.nginx.http_port)

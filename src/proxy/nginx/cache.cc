@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/lines.h"
+#include "proxy/nginx/cache_probe.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
@@ -42,8 +43,8 @@ constexpr std::string_view request_maps =
 # site. The cache forwards what it lacks to a server on a loopback address, whose headers tell the
 # cache what to store.
 #
-# Whether a request has a header that identifies its visitor.
-map "$http_cookie$http_authorization$http_x_api_key$http_api_key$http_apikey$http_x_auth_token$http_x_access_token$http_private_token$http_cf_access_jwt_assertion" $scrimp_visitor {
+# Whether a request identifies its visitor. A request with an unknown header skips the cache.
+map "$http_cookie$http_authorization" $scrimp_visitor {
     default identified;
     '' anonymous;
 }
@@ -113,9 +114,9 @@ void write_storage(Text& text, const NginxPlace& place, bool locks) {
     const NginxRequest request = nginx_request(place.options, place.plain);
     text.line("proxy_cache scrimp_cache;");
     // $uri differs from $request_uri after an X-Accel-Redirect. Applications often mirror Origin
-    // without naming it in Vary.
+    // without naming it in Vary. The version hides the copies that earlier rules have stored.
     text.line(
-        fmt::format("proxy_cache_key \"{} $scrimp_visitor {} {} $host$scrimp_port $request_uri "
+        fmt::format("proxy_cache_key \"v2 {} $scrimp_visitor {} {} $host$scrimp_port $request_uri "
                     "$uri\\n$http_origin\";",
                     place.route.cache.epoch, request.scheme, request.host));
     text.line(fmt::format("proxy_cache_lock {};", locks ? "on" : "off"));
@@ -205,7 +206,8 @@ void write_cache_locations(Text& text, const NginxPlace& place,
     for (const bool locks : {true, false}) {
         text.open(
             fmt::format("location @scrimp_cache{}_{}", locks ? "" : "_unlocked", place.number));
-        text.line("set $scrimp_cache_since $request_time;");
+        write_cache_probe(text, place);
+        text.line("auth_request_set $scrimp_cache_since $request_time;");
         write_shared();
         write_storage(text, place, locks);
         write_response(text, place);
@@ -215,10 +217,11 @@ void write_cache_locations(Text& text, const NginxPlace& place,
                               headers_for_origin(place));
         text.line("proxy_read_timeout 2d;");  // The origin has the site's timeouts.
         text.line("proxy_next_upstream error;");
-        text.line(fmt::format("error_page 502 504 = {};", nginx_direct_location(place)));
+        text.line(fmt::format("error_page 403 500 502 504 = {};", nginx_direct_location(place)));
         write_if_unavailable(text, place.application.options->error_page);
         text.close();
     }
+    write_cache_probe_location(text, place, write_shared);
 }
 
 }  // namespace scrimp::proxy

@@ -1,12 +1,16 @@
 #include "proxy/nginx/cache_origins.h"
 
+#include <algorithm>
+#include <array>
 #include <chrono>
 #include <string>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "proxy/generator/defaults.h"
 #include "proxy/nginx/cache.h"
+#include "proxy/nginx/cache_probe.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
@@ -24,12 +28,16 @@ constexpr Duration failing_timeout = std::chrono::seconds{2};
 /// The request header Scrimp-Cache is "MISS anonymous 0.000 0.501": the cache's status, the kind of
 /// visitor, and the request's age before and after it has waited for the lock.
 constexpr std::string_view response_maps =
-    R"nginx(# For how many seconds a response is stored. 0 means not at all, and empty means until Expires.
-map "$request_method $status $http_scrimp_cache\n$scrimp_cache_is_paused$sent_http_set_cookie$upstream_http_age$upstream_http_x_accel_buffering\n$sent_http_content_length $sent_http_content_type\n$sent_http_vary\n$sent_http_cache_control" $scrimp_cache_for {
+    R"nginx(# Whether the site's response-headers may hide that a response is private.
+map "$scrimp_cache_overrides $http_scrimp_cache\n$upstream_http_set_cookie\n$upstream_http_cache_control" $scrimp_cache_is_disguised {
+    "~*^1 (?:.* identified |.*\n.|.*\n\n.*(?:private|no-store))" 1;
+}
+# For how many seconds a response is stored. 0 means not at all, and empty means until Expires.
+map "$request_method $status $http_scrimp_cache\n$scrimp_cache_is_paused$scrimp_cache_is_disguised$sent_http_set_cookie$upstream_http_age$upstream_http_x_accel_buffering\n$sent_http_content_length $sent_http_content_type\n$sent_http_vary\n$sent_http_cache_control" $scrimp_cache_for {
     default $scrimp_cache_lifetime;
     # It is not a whole response.
     "~^(?!GET)|^GET 206|^GET 304 (?!EXPIRED)" 0;
-    # The disk is full, or the response sets a cookie, comes from another cache or is unbuffered.
+    # The disk is full, or the response is private, sets a cookie, comes from another cache or is unbuffered.
     "~^.*\n(?!0?\n)" 0;
     # It has ten million bytes or more, or it may be a stream.
     "~*^(?!GET [23]04).*\n.*\n(?:[0-9]{8}| (?!\n|text/(?:html|css|javascript|xml)|application/(?:[a-z.]+[+])?(?:json|javascript|xml)(?:[; ]|\n)|image/|font/))" 0;
@@ -92,6 +100,13 @@ service::Route origin_route(service::Route route, bool is_impatient) {
     return route;
 }
 
+/// Returns true if the site replaces or removes a header by which a response is private.
+bool overrides_caching(const service::Options& site) {
+    return std::ranges::any_of(
+        std::array{"Cache-Control", "Set-Cookie", "Vary"},
+        [&site](const char* name) { return find_header(site.response_headers, name) != nullptr; });
+}
+
 void write_listener(Text& text, const RenderOptions& options, std::string_view parameters) {
     text.line(fmt::format("listen {}{};", nginx_origin_address(options), parameters));
     text.line("server_tokens off;");
@@ -127,6 +142,7 @@ void write_origin(Text& text, const RenderOptions& options, const NginxSites& si
     text.line(fmt::format("set $scrimp_cache_default {};", lifetime.count()));
     if (const std::string pause = nginx_cache_files(options).pause_file; !pause.empty())
         write_line_if(text, fmt::format("-e {}", pause), "set $scrimp_cache_is_paused 1;");
+    if (overrides_caching(site)) text.line("set $scrimp_cache_overrides 1;");
     write_uncached_page(text);
     text.line("expires off;");
     text.line("proxy_pass_header Date;");
@@ -161,6 +177,7 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
                          const RenderOptions& options, const NginxSites& sites) {
     write_nginx_variable(text, "scrimp_cache_default", "0");
     write_nginx_variable(text, "scrimp_cache_is_paused", "");
+    write_nginx_variable(text, "scrimp_cache_overrides", "");
     text.line(response_maps);
     const RenderOptions settings = origin_settings(options);
     text.line("# The cache forwards requests to the following servers.");
@@ -172,6 +189,12 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
     write_unknown_origin(text);
     text.line("return 444;");
     text.close();
+    text.close();
+    text.open("server");
+    write_listener(text, settings, "");
+    write_header_size(text, settings);
+    text.line("access_log off;");
+    write_cache_probe_server(text);
     text.close();
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const service::Route& route = table.routes[i];
