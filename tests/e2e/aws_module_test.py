@@ -13,7 +13,7 @@ from harness.aws_gateway import Gateway, is_allowed
 from harness.aws_scaling import GONE, IN_SERVICE, PENDING, Member, Scaling
 from harness.pages import command_of, files_of, section_of
 from harness.process import ROOT, run
-from harness.released import LATEST_RELEASE, RELEASE_0_3
+from harness.released import RELEASE_0_3, RELEASE_0_4
 
 BAD_VARIABLES: list[dict[str, Any]] = [
     {"domain": "https://shop.example.com", "release_url": "http://packages.example.com",
@@ -144,7 +144,7 @@ class Module(AccountCase):
         self.check_upgrade(RELEASE_0_3, "aws_instance.balancer")
 
     def test_the_state_of_version_0_4_keeps_its_address_bucket_and_key(self) -> None:
-        self.check_upgrade(LATEST_RELEASE, "aws_autoscaling_group.balancer")
+        self.check_upgrade(RELEASE_0_4, "aws_autoscaling_group.balancer")
 
     def check_upgrade(self, release: str, balancer: str) -> None:
         for path in self.module.glob("*.tf"):

@@ -14,7 +14,7 @@ from harness.case import WEB
 from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, VISITOR, WELL, Visitors, site
 from harness.node import SCRIMPLB
 from harness.process import run, try_run
-from harness.released import LATEST_RELEASE, RELEASE_0_3, released_program
+from harness.released import LATEST_RELEASE, RELEASE_0_3, RELEASE_0_4, released_program
 from harness.wait import wait_until
 from planning_test import OTHER, Planning
 
@@ -465,8 +465,10 @@ class StoredChanges(SharedCase):
             self.assertEqual(lb.get(path="/docs", headers=login("new")).status, 401)
             self.assertIn(lb.get(path="/admin", headers=login("third")).status, (403, 503))
 
-    def test_commands_name_a_balancer_of_the_latest_release_that_has_no_cache(self):
-        self.restart(self.lb, released_program(LATEST_RELEASE))
+
+class OlderBalancer(SharedCase):
+    def test_commands_name_a_balancer_that_has_no_cache(self):
+        self.restart(self.lb, released_program(RELEASE_0_4))
         host = self.backend("b1", config=self.own_folder("b1"))
         self.wait_together()
         warning = f"runs an earlier version and ignores options of '{WEB}' (cache)"

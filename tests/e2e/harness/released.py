@@ -3,7 +3,6 @@
 import fcntl
 import os
 import pathlib
-import re
 import shutil
 import sys
 
@@ -13,12 +12,9 @@ RELEASES = ("827065c", "7621034", "e4facd10")
 """These are version 0.1.0, and stand for old nodes in many tests."""
 RELEASE_0_2 = "7391f01e"
 RELEASE_0_3 = "e421096a"
-LATEST_RELEASE = "763afd76"
-"""CI builds this release on every new machine, so it is compiled as the preset `quick` is."""
-QUICK_BUILD = "04816fae"
-"""Version 0.4 has no quick build, and receives the build files of this commit."""
-UNIQUE_NAMES = "9642773e"
-"""This commit only renames private names, which would collide in the batches of the quick build."""
+RELEASE_0_4 = "763afd76"
+LATEST_RELEASE = "a00b5273"
+"""CI builds this release on every new machine, so it is compiled with the preset `quick`."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
 
@@ -50,7 +46,8 @@ def build_once(commit, programs, tree):
         tree.mkdir()
         run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, str(tree), cwd=ROOT)
         if commit == LATEST_RELEASE:
-            configure_quick_build(tree, folder)
+            run("cmake", "--preset", "quick", "-B", folder, "-DSCRIMP_TESTS=OFF",
+                "-DSCRIMP_BATCH_FACTOR=4", cwd=tree)
         else:
             run("cmake", "--preset", "release", cwd=tree)
     run("cmake", "--build", str(folder), "--parallel", str(len(os.sched_getaffinity(0))),
@@ -58,19 +55,6 @@ def build_once(commit, programs, tree):
     for marker in markers:
         marker.touch()
     return folder
-
-
-def configure_quick_build(tree, folder):
-    build_file = tree / "CMakeLists.txt"
-    project = re.search(r"^project\(.*", build_file.read_text(), re.M)[0]
-    run("sh", "-c", 'git archive "$0" CMakeLists.txt CMakePresets.json cmake | tar -x -C "$1"',
-        QUICK_BUILD, str(tree), cwd=ROOT)
-    build_file.write_text(re.sub(r"(?m)^project\(.*", project, build_file.read_text()))
-    # Without the ceiling, git would find the repository that contains the tree.
-    run("sh", "-c", 'git diff "$0^" "$0" -- src | GIT_CEILING_DIRECTORIES=$2 git -C "$1" apply',
-        UNIQUE_NAMES, str(tree), str(tree.parent), cwd=ROOT)
-    run("cmake", "--preset", "quick", "-B", folder, "-DSCRIMP_TESTS=OFF", "-DSCRIMP_BATCH_FACTOR=4",
-        cwd=tree)
 
 
 def install(program, folder):
