@@ -93,6 +93,13 @@ class AccessControl(TaskCase):
         self.assertEqual([self.status_of(site) for site in
                           (DOMAIN, f"admin:sesame@{DOMAIN}", f"{DOMAIN}/webhook")], [401, 200, 200])
 
+    def test_one_user_is_added_and_another_is_removed(self) -> None:
+        machine = self.start_shop()
+        self.follow(machine, commands_of("access-control.md", "Basic auth"))
+        self.follow(machine, commands_of("access-control.md", "Add or remove a user"))
+        self.assertEqual([self.status_of(f"{name}:sesame@{DOMAIN}/admin")
+                          for name in ("admin", "bob")], [401, 200])
+
     def test_rate_limits_and_address_lists(self) -> None:
         machine = self.start_shop()
         self.follow(machine, commands_of("access-control.md", "Rate limiting"))

@@ -53,7 +53,7 @@ class Openings(FleetCase):
     def assert_stranger_gets(self, root: int, admin: int) -> None:
         self.assertEqual([self.lb.get(path=path).status for path in ("/", "/admin")], [root, admin])
 
-    def test_serve_drops_a_guard_only_after_a_question_or_with_a_warning(self) -> None:
+    def test_serve_drops_a_guard_only_after_a_question_or_with_a_flag(self) -> None:
         guarded = ("serve", WEB, "8080", "--basic-auth", USER)
         plain = ("serve", WEB, "8080", "--read-timeout", "4h")
         self.type(self.b1, *guarded)
@@ -61,7 +61,9 @@ class Openings(FleetCase):
             self.assertIn("guarded by basic-auth", host.must("status"))
         self.assertIn("scrimplb set", self.type(self.b1, *plain, answer="", status=FAILED))
         self.assert_stranger_gets(401, 401)
-        for flags, answer in (((), "yes"), (("--drop-guards",), ""), ((), None)):
+        self.assertIn(f"keeps basic-auth of {WEB}", self.type(self.b1, *plain))
+        self.assert_stranger_gets(401, 401)
+        for flags, answer in (((), "yes"), (("--drop-guards",), ""), (("--drop-guards",), None)):
             self.type(self.b1, *guarded)
             self.assertIn("now open", self.type(self.b1, *plain, *flags, answer=answer))
             self.assert_stranger_gets(200, 200)

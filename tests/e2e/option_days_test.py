@@ -127,6 +127,7 @@ class OptionDays(Planning):
         words = [word for key, value in typed.items() if value
                  for word in (f"--{key}", json.dumps(self.as_json(key, value)))]
         status = self.type(name, "serve", self.domain, "8080", *words, *flags)
+        typed = {key: option.kept(name, typed[key]) for key, option in self.options.items()}
         new_users = typed["basic-auth"].difference(*self.options["basic-auth"].replaced,
                                                    *self.options["basic-auth"].files.values())
         for key, option in self.options.items():
@@ -237,6 +238,10 @@ class OptionDays(Planning):
         value, option = self.new_value(key), self.options[key]
         words = ["set", self.domain, key, json.dumps(self.as_json(key, value))] if value else [
             "unset", self.domain, key]
+        if key == "deny" and value and option.is_looser(value, option.served):
+            self.assertEqual(self.type(name, *words), FAILED)
+            self.compare()
+            words.append("--drop-guards")
         self.assertEqual(self.type(name, *words), WELL)
         if key == "basic-auth":
             self.locked_out = (self.locked_out | option.served) - value if value else set()

@@ -127,16 +127,19 @@ class OneBalancer(Planning):
                       self.assert_changes_nothing(self.lb, "set", OTHER, "port", "8080",
                                                   status=FAILED))
 
-    def test_serve_and_unserve_ask_at_a_terminal_and_warn_in_a_script(self):
+    def test_serve_and_unserve_ask_at_a_terminal_and_fail_in_a_script(self):
         self.scrimplb(self.lb, "serve", "*.scrimp.test", "8080", "--allow", OFFICE)
         port = str(self.add_application().port)
-        warning = f"warning {WEB} is no longer protected by allow"
+        warning = f"{WEB} is no longer protected by allow"
         self.assertIn(warning, self.assert_changes_nothing(self.lb, "serve", WEB, port, answer="n",
                                                            status=FAILED))
+        self.assertIn(warning, self.assert_changes_nothing(self.lb, "serve", WEB, port,
+                                                           status=FAILED))
         self.assertEqual(self.lb.get().status, 403)
-        self.assertIn(warning, self.scrimplb(self.lb, "serve", WEB, port))
+        self.scrimplb(self.lb, "serve", WEB, port, "--drop-guards")
         self.scrimplb(self.lb, "serve", f"{WEB}/admin", "8080", "--allow", OFFICE)
-        self.assert_changes_nothing(self.lb, "rm", f"{WEB}/admin", answer="", status=FAILED)
+        for answer in ("", None):
+            self.assert_changes_nothing(self.lb, "rm", f"{WEB}/admin", answer=answer, status=FAILED)
         self.assertEqual(self.lb.get(path="/admin").status, 403)
         self.scrimplb(self.lb, "rm", f"{WEB}/admin", answer="y")
         self.assertEqual(self.lb.get(path="/admin").backend, "second")

@@ -1,12 +1,17 @@
 // `scrimplb config`: the generations of the proxy's configuration.
+#include <unistd.h>
+
 #include <cstdio>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "app/config/sections.h"
+#include "app/setup/plan_review.h"
 
 namespace scrimp::app {
 namespace {
@@ -51,6 +56,30 @@ Json rollback_body(const ConfigOptions& options) {
     if (options.drop_guards) body["drop-guards"] = true;
     if (options.dry_run) body["dry-run"] = true;
     return body;
+}
+
+/// Returns the protection that the rollback would remove, if nothing else would prevent it.
+std::optional<std::string> lost_protection(ConfigOptions options) {
+    const auto socket = find_admin_socket(options.socket, options.config_path);
+    if (!socket) return std::nullopt;
+    const NodeClient node(*socket);
+    options.dry_run = true;
+    const auto guarded = node.act("/v1/config/rollback", rollback_body(options));
+    options.drop_guards = true;
+    if (guarded || !node.act("/v1/config/rollback", rollback_body(options))) return std::nullopt;
+    return guarded.error().message;
+}
+
+/// The node itself rejects a rollback that removes protection, unless the request accepts that.
+int run_rollback(ConfigOptions options) {
+    const bool may_ask = !options.drop_guards && isatty(STDIN_FILENO) == 1;
+    if (const auto lost = may_ask ? lost_protection(options) : std::nullopt) {
+        const Result<void> confirmed = confirm_changes(
+            plan::SiteVerb::Rollback, {.openings = {*lost}}, {}, {.dry_run = options.dry_run});
+        if (!confirmed) return report_error(confirmed.error().message);
+        options.drop_guards = true;
+    }
+    return act_and_print(options, "/v1/config/rollback", rollback_body(options));
 }
 
 }  // namespace
@@ -100,13 +129,10 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
         "rollback", "Roll back to a generation, and ignore further changes until `config unpin`");
     rollback->add_option("generation", options->generation, "A generation")->required();
     rollback->add_flag("--drop-guards", options->drop_guards,
-                       "Roll back even if that removes current access rules");
+                       "Roll back without asking, even if that removes current access rules");
     rollback->add_flag("--dry-run", options->dry_run,
                        "Show who would gain or lose access, and change nothing");
-    verbs.push_back({rollback, [options] {
-                         return act_and_print(*options, "/v1/config/rollback",
-                                              rollback_body(*options));
-                     }});
+    verbs.push_back({rollback, [options] { return run_rollback(*options); }});
 
     CLI::App* const unpin =
         add("unpin", "Resume applying changes after a rollback or a loss of state");

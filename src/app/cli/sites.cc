@@ -21,7 +21,8 @@ namespace {
 constexpr const char* serve_footer =
     "If several machines serve the same domain, requests are load balanced between them.\n"
     "Running serve again replaces all of the site's options, but does not bring back a value that\n"
-    "`scrimplb set` has replaced. To give an option several values, repeat its flag or use JSON.\n"
+    "`scrimplb set` has replaced. If you omit a guard, it asks at a terminal, and keeps the guard\n"
+    "in a script. To give an option several values, repeat its flag or use JSON.\n"
     "To read passwords or headers from a file, give file:PATH as the value.\n"
     "Exit status 3 means that a guard or password is not in force as typed, that the site could\n"
     "not be tested through every balancer, or that the old port may still be handling requests.\n"
@@ -33,17 +34,19 @@ constexpr const char* serve_footer =
     "  scrimplb serve old.example.com --redirect-to new.example.com\n";
 
 constexpr const char* set_footer =
-    "KEY is `port` or the name of a `scrimplb serve` flag. If the option is a list or an\n"
-    "object, your value replaces all of it. The change applies to every backend of the site,\n"
-    "except for options that describe one backend, such as port and weight. If you omit the key,\n"
-    "the command lists the values in force. If you omit the site, the command changes a node\n"
-    "setting. If that change fails, the previous configuration file is restored.\n"
+    "KEY is `port` or the name of a `scrimplb serve` flag. If the option is a list or an object,\n"
+    "your value replaces all of it, whereas --add and --remove change single entries. The change\n"
+    "applies to every backend of the site, except for options that describe one backend, such as\n"
+    "port and weight. If you omit the key, the command lists the values in force. If you omit the\n"
+    "site, the command changes a node setting. If that change fails, the previous configuration\n"
+    "file is restored.\n"
     "Exit status 3 means that the change is in effect, but this machine cannot test the site.\n"
     "After a port change, it can also mean that the old port may still be handling requests.\n"
     "Examples:\n"
     "  scrimplb set shop.example.com body-limit 50m\n"
     "  scrimplb set shop.example.com port 8081\n"
     "  scrimplb set vault.example.com/admin allow 10.0.0.0/8 192.168.1.0/24\n"
+    "  scrimplb set shop.example.com deny --add 203.0.113.7\n"
     "  scrimplb set notify https://ntfy.sh/my-secret-topic\n";
 
 constexpr const char* unset_footer =
@@ -67,6 +70,7 @@ struct SiteArguments {
     std::string key{};  ///< For `set` and `unset`, like the next two.
     std::string first_value{};
     std::vector<std::string> values{};
+    TypedEdit edit{};  ///< For `set`.
 };
 
 /// Runs `run` with the request and this machine's node. An invalid request is a usage error.
@@ -112,7 +116,26 @@ int run_set_setting(const SiteArguments& arguments, bool removes) {
                        });
 }
 
+/// Runs `set` with --add or --remove.
+int run_edit(const SiteArguments& arguments) {
+    const bool is_of_site = names_site(arguments) || is_site_alone(arguments);
+    if (is_of_site && arguments.key.empty())
+        return report_error("an option is needed after the site", exit_usage);
+    if (!arguments.values.empty() || (!is_of_site && !arguments.key.empty()))
+        return report_error("give either a new value, or --add and --remove", exit_usage);
+    if (is_of_site) {
+        return run_request(read_edit_request(arguments.site, arguments.key, arguments.edit),
+                           arguments, set_options);
+    }
+    return run_request(
+        find_setting(arguments.site), arguments,
+        [&arguments](const auto& found, const auto& node, const auto& command) {
+            return set_setting(found, {}, node, command, arguments.edit).map([] { return 0; });
+        });
+}
+
 int run_set(SiteArguments& arguments, bool removes) {
+    if (!arguments.edit.empty()) return run_edit(arguments);
     if (!removes && is_site_alone(arguments))
         return run_request(read_site(arguments.site), arguments, print_options);
     if (!names_site(arguments)) return run_set_setting(arguments, removes);
@@ -179,10 +202,12 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
         "Overwrite a hand-edited site file, continue if a balancer rejects the site, and switch to "
         "a new port without testing it");
     add_drop_guards(verb, *arguments,
-                    "If you omit a guard that the site has now, remove it without asking");
+                    "Remove the guards that you omit, and continue without asking if another site "
+                    "would be less protected");
     verb.add_flag("--all-backends", arguments->command.shares_options,
-                  "Apply these options to every backend of the site, and unset all other options. "
-                  "A guard that `set` replaced does not return");
+                  "Apply these options to every backend of the site, and unset all other options, "
+                  "including the guards that only other backends have. A guard that `set` replaced "
+                  "does not return");
     add_application_flags(verb, arguments->flags);
     return {&verb, [arguments, &verb] {
                 if (const Result<void> placed = check_target_order(verb); !placed)
@@ -204,7 +229,8 @@ void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
     verb.add_flag("--force", arguments.command.skips_target_check,
                   "Switch to a new port, host or socket without checking it first");
     add_drop_guards(verb, arguments,
-                    "Continue even if another domain or path would be less protected");
+                    "Continue without asking if a ban would end, or if another domain or path "
+                    "would be less protected");
 }
 
 Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
@@ -216,6 +242,16 @@ Verb set_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) {
         verb.add_option("value", arguments->first_value, "The new value")->type_name("VALUE");
     verb.add_option("more", arguments->values, "More entries of a list or an object")
         ->type_name("VALUE");
+    const auto add_entries = [&verb](const char* flag, auto& entries, const char* help) {
+        verb.add_option(flag, entries, help)
+            ->type_name("VALUE")
+            ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
+    };
+    add_entries("--add", arguments->edit.added,
+                "Add entries to a list, such as networks, users, domains or headers. An existing "
+                "user gets a new password");
+    add_entries("--remove", arguments->edit.removed,
+                "Remove entries from a list. Give only the name of a user or a header");
     return {&verb, [arguments, first] {
                 if (!first->empty())
                     arguments->values.insert(arguments->values.begin(), arguments->first_value);
@@ -239,8 +275,9 @@ Verb unserve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments
     verb.alias("rm");
     verb.add_option("domain", arguments->site, "A domain or URL")->type_name("DOMAIN")->required();
     add_command_options(verb, arguments->command, "List the files instead of removing them");
-    add_drop_guards(verb, *arguments,
-                    "Continue even if a site with fewer guards would receive the requests");
+    add_drop_guards(
+        verb, *arguments,
+        "Continue without asking if a site with fewer guards would receive the requests");
     return {&verb, [arguments] {
                 return run_request(read_site(arguments->site), *arguments,
                                    [](const auto& site, const auto& node, const auto& command) {

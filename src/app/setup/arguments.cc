@@ -13,6 +13,7 @@
 #include "app/setup/site_change.h"
 #include "base/lines.h"
 #include "base/quoting.h"
+#include "plan/sites/path_inheritance.h"
 #include "runtime/host/files.h"
 #include "runtime/host/idn.h"
 #include "text/edited_text.h"
@@ -124,6 +125,25 @@ Result<void> check_valid(const plan::ServeRequest& request) {
     return fail(domains ? "--" + read.error().message : domains.error().message);
 }
 
+/// Returns the entries in their canonical form, or null if there are no words.
+Result<Json> read_list_entries(const KeySpec& key, const std::vector<std::string>& words,
+                               const std::string& domain) {
+    if (words.empty()) return Json();
+    const std::string name(key.name);
+    const Result<Json> value = read_value(key, words, domain);
+    if (!value) return fail(name + ": " + value.error().message);
+    Json object{{name, *value}};
+    return service::spell_application(object, runtime::domain_in_punycode)
+        .and_then([&]() -> Result<Json> {
+            const Json& entries = object[name];
+            const bool is_list =
+                plan::is_header_key(name) ? entries.is_object() : entries.is_array();
+            if (is_list && !entries.empty()) return entries;
+            return fail(name +
+                        ": that is not an entry of this list; `scrimplb help serve` has examples");
+        });
+}
+
 }  // namespace
 
 Result<service::Site> read_site(const std::string& typed) {
@@ -206,6 +226,28 @@ Result<plan::SetRequest> read_set_request(const std::string& site, const std::st
     const Result<Json> value = read_value(*spec, words, parsed->domains.front());
     if (!value) return fail(name + ": " + value.error().message);
     return plan::SetRequest{*parsed, std::nullopt, {{name, *value}}};
+}
+
+Result<plan::SetRequest> read_edit_request(const std::string& site, const std::string& key,
+                                           const TypedEdit& typed) {
+    const Result<service::Site> parsed = read_site(site);
+    if (!parsed) return tl::unexpected(parsed.error());
+    const Result<KeySpec> spec = find_site_option(key);
+    if (!spec) return tl::unexpected(spec.error());
+    const std::string name(spec->name);
+    if (name == plan::file_key::path_options)
+        return fail("to change the options of one path, run `scrimplb set SITE/PATH KEY VALUE`");
+    if (!spec->type.is_list && !plan::is_header_key(name))
+        return fail(name + " is not a list. Give its new value without --add or --remove");
+    const Result<Json> added = read_list_entries(*spec, typed.added, parsed->domains.front());
+    if (!added) return tl::unexpected(added.error());
+    const bool is_by_name = name == service::option_key::basic_auth ||
+                            name == service::option_key::redirects || plan::is_header_key(name);
+    const Result<Json> removed =
+        is_by_name ? Json(typed.removed) : read_list_entries(*spec, typed.removed, "");
+    if (!removed) return tl::unexpected(removed.error());
+    return plan::SetRequest{
+        .site = *parsed, .options = {{name, true}}, .edit = plan::ListEdit{*added, *removed}};
 }
 
 Result<plan::SetRequest> read_unset_request(const std::string& site,

@@ -39,6 +39,19 @@ using OptionFlags = std::map<std::string, std::vector<std::string>>;
                                                         const std::string& key,
                                                         std::vector<std::string> words);
 
+/// The values of --add and --remove.
+struct TypedEdit {
+    std::vector<std::string> added{};
+    std::vector<std::string> removed{};
+
+    [[nodiscard]] bool empty() const { return added.empty() && removed.empty(); }
+};
+
+/// For `set SITE KEY --add VALUE… --remove VALUE…`.
+[[nodiscard]] Result<plan::SetRequest> read_edit_request(const std::string& site,
+                                                         const std::string& key,
+                                                         const TypedEdit& typed);
+
 /// For `unset SITE KEY…`.
 [[nodiscard]] Result<plan::SetRequest> read_unset_request(const std::string& site,
                                                           const std::vector<std::string>& keys);

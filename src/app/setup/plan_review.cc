@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "base/sorted.h"
+#include "plan/sites/dropped_guards.h"
 #include "runtime/loop/timer.h"
+#include "service/routing/changed_applications.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 
@@ -76,6 +78,30 @@ Result<plan::Evaluations> ask_for_evaluations(const plan::Proposal& proposal,
         node.client.post<plan::Evaluations>("/v1/evaluate", json_text(struct_json(proposal)));
     if (evaluations && evaluations->balancers.empty()) return fail("no balancer is connected");
     return evaluations;
+}
+
+/// Only a balancer knows whether another machine's wildcard or shorter path takes over a site.
+void add_unchecked_removals(std::span<const SiteChange> changes, const MachineState& machine,
+                            ReviewedPlan& reviewed) {
+    const auto has_checked = [](const plan::Evaluation& each) {
+        return !each.balancer.empty() && each.unchecked.empty();
+    };
+    if (std::ranges::any_of(reviewed.evaluations.balancers, has_checked)) return;
+    std::vector<service::Application> before;
+    std::vector<service::Application> after;
+    for (const SiteChange& change : changes) {
+        std::ranges::copy(change.before, std::back_inserter(before));
+        std::ranges::copy(change.after, std::back_inserter(after));
+    }
+    for (const plan::LocalApplication& each : machine.facts.applications) {
+        if (std::ranges::count(before, each.application) == 0) after.push_back(each.application);
+    }
+    const std::vector<std::string> removed = plan::removed_guarded_sites(
+        service::effective_applications(std::move(before), machine.facts.changes), after);
+    if (removed.empty()) return;
+    reviewed.review.openings.push_back(
+        "no balancer could check whether a site with fewer guards would receive the requests for " +
+        shortened_list(removed));
 }
 
 bool is_confirmed(const std::string& question) {
@@ -155,6 +181,7 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     ReviewedPlan reviewed = evaluate_proposal(std::move(proposal), after, machine, node, site);
     const plan::Review& review = reviewed.review =
         plan::review_plan(plan.named, reviewed.evaluations);
+    add_unchecked_removals(changes, machine, reviewed);
     for (const std::string& note : plan.notes) command.report("note", note);
     for (const std::string& line : review.access) command.report("access", line);
     if (review.access.empty() && command.dry_run) command.report("access", "does not change");
@@ -174,12 +201,11 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
 Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
                              const std::vector<std::string>& dropped,
                              const CommandOptions& command) {
-    const Result<plan::Permission> permission =
-        plan::decide(verb, review, !dropped.empty(),
-                     {.force = command.force,
-                      .drop_guards = command.drop_guards,
-                      .has_terminal = !command.changes_nothing() && isatty(STDIN_FILENO) == 1});
-    if (!permission && !command.print_only) return tl::unexpected(permission.error());
+    const auto question = plan::decide(verb, review, dropped,
+                                       {.force = command.force,
+                                        .drop_guards = command.drop_guards,
+                                        .has_terminal = isatty(STDIN_FILENO) == 1});
+    if (!question && !command.print_only) return tl::unexpected(question.error());
     for (const auto* const lines : {&review.rejections, &review.bypasses})
         std::ranges::for_each(*lines, CommandOptions::warn);
     for (const std::string& line : review.lost_logins) {
@@ -187,18 +213,13 @@ Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
                              ", and returns 503 until its forward-auth refers to an authentication "
                              "service that is served");
     }
-    if (!command.drop_guards) std::ranges::for_each(review.openings, CommandOptions::warn);
-    if (permission != plan::Permission::AskFirst) return {};
-    if (dropped.empty()) {
-        if (is_confirmed("This also removes protection that you did not specify")) return {};
-        return fail(
-            "nothing was changed. Add --drop-guards to make this change without confirmation");
-    }
-    if (is_confirmed("`serve` replaces all options, so it would drop " + shortened_list(dropped)))
-        return {};
-    return fail(
-        "nothing was changed: `scrimplb set SITE KEY VALUE` changes one option and keeps the "
-        "guards; --drop-guards drops them");
+    if (command.print_only && !command.drop_guards)
+        std::ranges::for_each(review.openings, CommandOptions::warn);
+    if (command.print_only || !*question) return {};
+    const auto& [text, refusal] = **question;
+    if (!command.dry_run) return is_confirmed(text) ? Result<void>() : fail(refusal);
+    command.report("would ask", text);
+    return {};
 }
 
 }  // namespace scrimp::app

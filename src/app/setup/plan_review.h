@@ -45,7 +45,8 @@ struct ReviewedSite {
 
 /// Fails if the command must not go on, or if the user declines. Otherwise it prints the review's
 /// warnings. `dropped` lists the guards that `serve` removes from the site's file. --print never
-/// fails here, because its output may be meant for another machine.
+/// fails here, because its output may be meant for another machine. A dry run reports the question
+/// instead of asking it.
 [[nodiscard]] Result<void> confirm_changes(plan::SiteVerb verb, const plan::Review& review,
                                            const std::vector<std::string>& dropped,
                                            const CommandOptions& command);

@@ -2,6 +2,8 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <span>
 #include <utility>
 #include <variant>
 
@@ -50,12 +52,17 @@ void report_differences(const plan::ServedOptions& served, const std::vector<std
     std::ranges::for_each(served.warnings, CommandOptions::warn);
     if (dropped.empty()) return;
     const std::string effect = served.is_guarded ? "" : ", so the site is now open to everybody";
-    if (command.drop_guards) {
-        command.report("dropped", shortened_list(dropped) + effect);
-    } else {
-        CommandOptions::warn("this machine has dropped " + shortened_list(dropped) + effect +
-                             "; `scrimplb set` changes one option and keeps the rest");
-    }
+    command.report("dropped", shortened_list(dropped) + effect);
+}
+
+/// --all-backends names the guards that only other backends have, so they need no confirmation.
+std::vector<std::string> unconfirmed_guards(std::vector<std::string> dropped,
+                                            std::span<const SiteChange> changes,
+                                            const CommandOptions& command) {
+    if (!command.shares_options) return dropped;
+    const std::vector<std::string> own = dropped_guards(changes);
+    std::erase_if(dropped, [&own](const auto& each) { return std::ranges::count(own, each) == 0; });
+    return dropped;
 }
 
 }  // namespace
@@ -79,18 +86,20 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     }
     auto domains = ask_about_domains(request, node, command);
     if (!domains) return tl::unexpected(domains.error());
+    // A person at a terminal is asked before a guard is dropped.
+    const bool may_drop_guards = command.drop_guards || isatty(STDIN_FILENO) == 1;
     Result<plan::ServePlan> plan = plan::plan_serve(
         request, {.machine = machine->facts,
                   .domains = *std::move(domains),
-                  .rewrites = command.force || command.print_only || command.drop_guards});
+                  .rewrites = command.force || command.print_only || command.drop_guards,
+                  .keeps_guards = !may_drop_guards,
+                  .is_for_all_backends = command.shares_options});
     if (!plan) return tl::unexpected(plan.error());
     if (!plan->new_sites.empty()) read_shared_options(node.client, *machine, plan->new_sites);
     if (command.shares_options && !machine->recorded && !command.print_only) {
         return fail("--all-backends needs this machine's node: " +
                     machine->recorded.error().message);
     }
-    // A person at a terminal is asked before a guard is dropped.
-    const bool may_drop_guards = command.drop_guards || isatty(STDIN_FILENO) == 1;
     const std::vector<service::OverruledOption> kept =
         plan::keep_revocations(plan->edits.back(), machine->facts, may_drop_guards);
     const auto changes = prepare_changes(*plan, *machine);
@@ -126,7 +135,7 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
                                .application = &served,
                                .probes_site = true,
                                .check_options = check_options,
-                               .dropped = dropped},
+                               .dropped = unconfirmed_guards(dropped, *changes, command)},
                               node, command)
         .map([&is_weaker](int status) { return is_weaker ? exit_degraded : status; });
 }

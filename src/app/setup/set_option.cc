@@ -87,6 +87,13 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     const plan::Selection& selection = plan->selection;
     const std::string& domain = selection.domain;
     const service::Application& after = changes->front().after.at(selection.instances[0]->index);
+    if (request.edit) {
+        const auto reports = ask_balancers(node.client, domain, after.listen_port);
+        const auto known =
+            plan::check_list_known(selection, request.options.begin()->first,
+                                   reports.value_or(std::vector<admin::SiteReport>()));
+        if (!known) return tl::unexpected(known.error());
+    }
     report_application(after, request, domain, command);
     const bool sets_page = std::ranges::any_of(service::file_keys(), [&](std::string_view key) {
         return request.options.contains(std::string(key));

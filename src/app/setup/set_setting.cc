@@ -4,15 +4,17 @@
 #include <array>
 #include <cstdio>
 
+#include <fmt/format.h>
+
 #include "admin/views/answers.h"
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
-#include "app/setup/arguments.h"
 #include "app/setup/balancer_queries.h"
 #include "app/setup/managed_file.h"
 #include "app/setup/systemctl.h"
 #include "base/quoting.h"
+#include "plan/sites/list_edit.h"
 #include "problems/catalogue.h"
 #include "problems/proxy_kinds.h"
 #include "runtime/host/command.h"
@@ -74,22 +76,63 @@ Result<void> check_settable(const NodeSetting& setting, const ManagedFile& file,
     return {};
 }
 
+Environment lenient_environment() {
+    Environment environment = environment_of_this_host();
+    environment.skips_bad_files = true;
+    return environment;
+}
+
+/// Returns the setting's value in the text of a main file, in its canonical spelling.
+Json spelled_setting(const std::string& text, const NodeSetting& setting, const ManagedFile& file) {
+    Json value = parse_json(canonical_config(text, file.path(), lenient_environment()).value_or(""))
+                     .value_or(Json());
+    for (const std::string& key : setting.path) value = Json(value_at(value, key));
+    return value;
+}
+
 /// The file with the value in its canonical spelling.
 Result<std::string> changed_text(const NodeSetting& setting, const Json& value,
                                  const ManagedFile& file, const Config& before) {
-    Environment environment = environment_of_this_host();
-    environment.skips_bad_files = true;
     const Result<std::string> typed = with_member(file.text(), setting.path, value);
     if (!typed) return fail(file.path() + " " + typed.error().message);
-    const Result<Config> after = parse_config(*typed, file.path(), environment);
+    const Result<Config> after = parse_config(*typed, file.path(), lenient_environment());
     if (!after) return tl::unexpected(after.error());
     for (const std::string& doubt : unusable_paths(*after)) {
         if (std::ranges::count(unusable_paths(before), doubt) == 0) return fail(doubt);
     }
-    Json spelled = parse_json(canonical_config(*typed, file.path(), environment).value_or(""))
-                       .value_or(Json());
-    for (const std::string& key : setting.path) spelled = Json(value_at(spelled, key));
+    const Json spelled = spelled_setting(*typed, setting, file);
     return spelled.is_null() ? typed : with_member(file.text(), setting.path, spelled);
+}
+
+Result<Json> edited_setting(const NodeSetting& setting, const TypedEdit& typed,
+                            const ManagedFile& file, const Config& config,
+                            const CommandOptions& command) {
+    const std::string& key = setting.path.back();
+    if (!setting.spec.type.is_list)
+        return fail(key + " is not a list. Give its new value without --add or --remove");
+    const auto list_in = [&](const std::string& text) {
+        const Json value = spelled_setting(text, setting, file);
+        return value.is_null() || value.is_array() ? value : Json::array({value});
+    };
+    const auto entries = [&](const std::vector<std::string>& words) -> Result<Json> {
+        if (words.empty()) return Json();
+        return read_value(setting.spec, words)
+            .and_then([&](const Json& value) { return changed_text(setting, value, file, config); })
+            .map(list_in);
+    };
+    const Result<Json> added = entries(typed.added);
+    const Result<Json> removed = entries(typed.removed);
+    if (!added || !removed) return added ? removed : added;
+    Json list = list_in(file.text());
+    if (list.is_null() && !setting.spec.default_help.empty()) {
+        return fail(
+            fmt::format("{} has no list yet, because its default is: {}. Set the whole list", key,
+                        setting.spec.default_help));
+    }
+    if (list.is_null()) list = parse_json(setting.spec.default_json).value_or(Json());
+    if (const auto missing = plan::missing_entries(key, list, *removed); !missing.empty())
+        command.report("note", key + " does not list " + shortened_list(missing));
+    return plan::edited_list("", key, list, {*added, *removed});
 }
 
 Result<void> apply_setting(const NodeSetting& setting, const LocalNode& node,
@@ -135,7 +178,8 @@ Result<void> predict_setting(const LocalNode& node, const CommandOptions& comman
 }
 
 Result<void> change_setting(const NodeSetting& named, const std::vector<std::string>& words,
-                            const LocalNode& node, const CommandOptions& command) {
+                            const TypedEdit& edit, const LocalNode& node,
+                            const CommandOptions& command) {
     const ValueType& type = named.spec.type;
     if (words.size() > 1 && !type.is_list && type.kind != ValueKind::Object &&
         type.kind != ValueKind::Command)
@@ -153,6 +197,8 @@ Result<void> change_setting(const NodeSetting& named, const std::vector<std::str
     const Result<std::string> text =
         check_settable(setting, *file, node.config)
             .and_then([&] {
+                if (!edit.empty())
+                    return edited_setting(setting, edit, *file, node.config, command);
                 return words.empty() ? Result<Json>(Json()) : read_value(setting.spec, words);
             })
             .and_then([&](const Json& value) {
@@ -229,8 +275,9 @@ Result<NodeSetting> find_setting(const std::string& typed) {
 }
 
 Result<void> set_setting(const NodeSetting& named, const std::vector<std::string>& words,
-                         const LocalNode& node, const CommandOptions& command) {
-    return change_setting(named, words, node, command).map([&] {
+                         const LocalNode& node, const CommandOptions& command,
+                         const TypedEdit& edit) {
+    return change_setting(named, words, edit, node, command).map([&] {
         if (named.path.back() == "notify" && !words.empty() && !command.changes_nothing())
             send_test_alert(node, command);
     });

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "app/setup/arguments.h"
 #include "app/setup/local_node.h"
 #include "text/key_spec.h"
 
@@ -21,9 +22,10 @@ struct NodeSetting {
 [[nodiscard]] Result<NodeSetting> find_setting(const std::string& typed);
 
 /// Checks the changed file, writes it, and reloads or restarts the node. If the node or a site then
-/// fails, the file is put back. `words` are the typed value; without any the key is removed.
+/// fails, the file is put back. `words` are the typed value; without any the key is removed,
+/// unless `edit` changes entries of its list.
 [[nodiscard]] Result<void> set_setting(const NodeSetting& named,
                                        const std::vector<std::string>& words, const LocalNode& node,
-                                       const CommandOptions& command);
+                                       const CommandOptions& command, const TypedEdit& edit = {});
 
 }  // namespace scrimp::app

@@ -77,17 +77,29 @@ Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
     return changes;
 }
 
+bool is_served_before(std::span<const SiteChange> changes, const service::SiteKey& site) {
+    const auto has_site = [&site](const service::Application& each) {
+        return std::ranges::count(service::SiteKey::all_of(each), site) > 0;
+    };
+    return std::ranges::any_of(changes, [&has_site](const SiteChange& change) {
+        return std::ranges::any_of(change.before, has_site);
+    });
+}
+
 std::vector<std::string> dropped_guards(std::span<const SiteChange> changes,
                                         const service::SiteMemory& known,
                                         std::span<const service::OptionChange> recorded) {
     service::SiteMemory planned = known;
     planned.merge(recorded);
-    std::vector<std::string> dropped;
+    // A site may move from one file to another.
+    std::vector<service::Application> before;
+    std::vector<service::Application> after;
     for (const SiteChange& change : changes) {
-        std::ranges::move(plan::dropped_guards(effective_applications(change.before, known),
-                                               effective_applications(change.after, planned)),
-                          std::back_inserter(dropped));
+        std::ranges::copy(effective_applications(change.before, known), std::back_inserter(before));
+        std::ranges::copy(effective_applications(change.after, planned), std::back_inserter(after));
     }
+    std::vector<std::string> dropped = plan::dropped_guards(before, after);
+    std::ranges::move(plan::lifted_bans(before, after), std::back_inserter(dropped));
     return dropped;
 }
 

@@ -32,8 +32,12 @@ struct SiteChange {
 [[nodiscard]] Result<std::vector<SiteChange>> prepare_changes(const plan::SitePlan& plan,
                                                               const MachineState& machine);
 
+/// Whether one of the files has the site before the changes.
+[[nodiscard]] bool is_served_before(std::span<const SiteChange> changes,
+                                    const service::SiteKey& site);
+
 /// The guards that the changes remove from their own files, as "basic-auth of vault.example". The
-/// option changes `known` apply before, and `recorded` too afterwards.
+/// option changes `known` apply before, and `recorded` too afterwards. Lifted bans are listed too.
 [[nodiscard]] std::vector<std::string> dropped_guards(
     std::span<const SiteChange> changes, const service::SiteMemory& known = {},
     std::span<const service::OptionChange> recorded = {});

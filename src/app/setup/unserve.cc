@@ -5,6 +5,7 @@
 #include "admin/views/answers.h"
 #include "app/setup/balancer_queries.h"
 #include "app/setup/site_driver.h"
+#include "app/setup/site_files.h"
 #include "base/strings.h"
 #include "plan/sites/unserve.h"
 #include "text/json_fields.h"
@@ -70,6 +71,7 @@ void drain_applications(const std::set<std::string>& names, const NodeClient& no
 Result<void> remove_sites(const plan::UnservePlan& plan, const MachineState& machine,
                           const LocalNode& node, const CommandOptions& command) {
     for (const plan::FileEdit& edit : plan.edits) {
+        if (edit.action != plan::FileEdit::Action::Remove) continue;
         if (Result<void> kept = machine.files.at(edit.path).keep_edited(command); !kept)
             return kept;
     }
@@ -80,10 +82,21 @@ Result<void> remove_sites(const plan::UnservePlan& plan, const MachineState& mac
     }
     if (node.is_running()) drain_applications(plan.drained, node.client, command);
     for (const plan::FileEdit& edit : plan.edits) {
+        if (edit.action != plan::FileEdit::Action::Remove) continue;
         Result<void> removed = machine.files.at(edit.path).remove(command);
         if (removed) continue;
         return fail(removed.error().message +
                     ". The site stays drained until then; `scrimplb undrain` serves it again");
+    }
+    return {};
+}
+
+Result<void> write_updates(std::span<const SiteChange> updates, const LocalNode& node,
+                           const CommandOptions& command) {
+    for (const SiteChange& each : updates) {
+        Result<void> written =
+            node.group().and_then([&](gid_t group) { return write_change(each, group, command); });
+        if (!written) return written;
     }
     return {};
 }
@@ -144,20 +157,30 @@ Result<void> unserve(const service::Site& site, const LocalNode& node,
     const Result<plan::UnservePlan> plan = plan::plan_unserve(site, machine->facts);
     if (!plan) return tl::unexpected(plan.error());
     Result<std::vector<SiteChange>> changes = prepare_changes(*plan, *machine);
-    Result<void> done = changes.and_then(
-        [&](std::vector<SiteChange>& all) { return add_container_changes(*plan, *machine, all); });
-    if (!done) return done;
+    if (!changes) return tl::unexpected(changes.error());
+    std::vector<SiteChange> updates = *changes;  // These applications keep their other paths.
+    std::erase_if(updates, [](const SiteChange& each) { return each.after.empty(); });
+    if (Result<void> done = add_container_changes(*plan, *machine, *changes); !done) return done;
     const std::string& domain = site.domains.front();
     const ReviewedPlan reviewed =
         review_changes(*plan, *changes, *machine, node, command, {domain});
-    const bool removes_any = !plan->removed.empty();
+    const bool removes_any = !plan->removed.empty() || !updates.empty();
     const RemovalSteps removal{
         .site = site.text(),
         .removes_any = removes_any,
         .drained = plan->drained,
         .check = [&] { return report_other_servers(site, removes_any, reviewed, node, command); },
-        .show = [&] { show_removals(*plan, command); },
-        .remove = [&] { return remove_sites(*plan, *machine, node, command); }};
+        .show =
+            [&] {
+                show_changes(updates, command);
+                show_removals(*plan, command);
+            },
+        .remove =
+            [&] {
+                return write_updates(updates, node, command).and_then([&] {
+                    return remove_sites(*plan, *machine, node, command);
+                });
+            }};
     const Result<int> status = apply_site_command({.verb = plan::SiteVerb::Unserve,
                                                    .reviewed = reviewed,
                                                    .machine = *machine,

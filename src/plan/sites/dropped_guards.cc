@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 
 #include "service/application/access_control.h"
+#include "service/application/guard_rules.h"
 #include "service/routing/openings.h"
+#include "service/routing/route_index.h"
 
 namespace scrimp::plan {
 namespace {
@@ -36,6 +38,35 @@ std::vector<std::string> dropped_guards(const std::vector<service::Application>&
         }
     }
     return dropped;
+}
+
+std::vector<std::string> lifted_bans(const std::vector<service::Application>& before,
+                                     const std::vector<service::Application>& after) {
+    const service::RoutingTable earlier = table_of_files(before);
+    const service::RoutingTable later = table_of_files(after);
+    std::vector<std::string> lifted;
+    for (const service::WeakerGuard& each : service::weaker_guards(earlier, later).found) {
+        const std::vector<Network>& bans = each.after->application.options->deny;
+        for (const Network& ban : each.before->options->deny) {
+            if (!bans.empty() && service::guard_rule::deny.admits_more(bans, {ban}))
+                lifted.push_back(fmt::format("the ban on {} at {}", ban.text(), each.site.text()));
+        }
+    }
+    return lifted;
+}
+
+std::vector<std::string> removed_guarded_sites(const std::vector<service::Application>& before,
+                                               const std::vector<service::Application>& after) {
+    const service::RoutingTable later = table_of_files(after);
+    const service::RouteIndex remaining(later);
+    std::vector<std::string> removed;
+    for (const service::Application& each : service::with_paths_apart(before)) {
+        if (service::is_stream(each.protocol) || !service::has_guard(*each.options)) continue;
+        for (const service::SiteKey& site : service::SiteKey::all_of(each)) {
+            if (remaining.match_below(site) == nullptr) removed.push_back(site.text());
+        }
+    }
+    return removed;
 }
 
 bool adds_guards(const std::vector<service::Application>& before,

@@ -13,6 +13,16 @@ namespace scrimp::plan {
     const std::vector<service::Application>& before,
     const std::vector<service::Application>& after);
 
+/// "the ban on 192.0.2.1/32 at vault.example" for each network that `after` no longer denies at a
+/// site that still has other bans.
+[[nodiscard]] std::vector<std::string> lifted_bans(const std::vector<service::Application>& before,
+                                                   const std::vector<service::Application>& after);
+
+/// Returns the guarded HTTP sites of `before` whose requests no application in `after` receives.
+[[nodiscard]] std::vector<std::string> removed_guarded_sites(
+    const std::vector<service::Application>& before,
+    const std::vector<service::Application>& after);
+
 /// Whether `before` admits clients that `after` shuts out. A failed command keeps such a change.
 /// Undoing it would also end the rule of that key that the balancers keep for another backend.
 [[nodiscard]] bool adds_guards(const std::vector<service::Application>& before,

@@ -320,35 +320,56 @@ TEST(PlanReview, decides_by_the_verb_and_the_flags) {
     const Review closes{.lost_logins = {"x"}};
     const Consent script{};
     const Consent terminal{.has_terminal = true};
-    const std::optional<Permission> refused;
+    enum Outcome : std::uint8_t { Continues, Asks, Fails };
     struct Row {
         SiteVerb verb;
         Review review;
         Consent consent;
-        std::optional<Permission> expected;
-        bool drops_guards = false;
+        Outcome expected;
+        Lines dropped{};
     };
-    for (int number = 0;
-         const Row& row : std::vector<Row>{
-             {Set, {}, terminal, Permission::Granted},
-             {Set, opens, script, refused},
-             {Set, opens, terminal, refused},
-             {Set, opens, {.drop_guards = true}, Permission::Granted},
-             {Set, rejected, {.drop_guards = true}, refused},
-             {Serve, opens, script, Permission::Granted},
-             {Serve, opens, terminal, Permission::AskFirst},
-             {Serve, {}, terminal, Permission::AskFirst, true},
-             {Serve, opens, {.drop_guards = true, .has_terminal = true}, Permission::Granted},
-             {Serve, rejected, script, refused},
-             {Serve, closes, script, refused},
-             {Serve, closes, {.force = true}, Permission::Granted},
-             {Unserve, opens, terminal, Permission::AskFirst},
-             {Unserve, closes, script, Permission::Granted},
-         }) {
-        const auto decided = decide(row.verb, row.review, row.drops_guards, row.consent);
-        EXPECT_EQ(decided ? std::optional(*decided) : refused, row.expected) << "row " << number;
+    std::vector<Row> rows{
+        {Set, rejected, {.drop_guards = true}, Fails},
+        {Serve, {}, terminal, Asks, {"allow of a.x"}},
+        {Serve, {}, script, Fails, {"allow of a.x"}},
+        {Serve, rejected, script, Fails},
+        {Serve, closes, script, Fails},
+        {Serve, closes, {.force = true}, Continues},
+        {Unserve, closes, script, Continues},
+    };
+    for (const SiteVerb verb : {Serve, Set, Unserve, Rollback}) {
+        rows.insert(rows.end(),
+                    {{verb, {}, script, Continues},
+                     {verb, {}, terminal, Continues},
+                     {verb, opens, script, Fails},
+                     {verb, opens, {.force = true}, Fails},
+                     {verb, opens, terminal, Asks},
+                     {verb, opens, {.drop_guards = true}, Continues},
+                     {verb, opens, {.drop_guards = true, .has_terminal = true}, Continues}});
+    }
+    for (int number = 0; const Row& row : rows) {
+        const auto decided = decide(row.verb, row.review, row.dropped, row.consent);
+        const Outcome allowed = decided && decided->has_value() ? Asks : Continues;
+        EXPECT_EQ(decided ? allowed : Fails, row.expected) << "row " << number;
         ++number;
     }
+}
+
+TEST(DroppedGuards, include_a_ban_that_no_remaining_network_covers) {
+    const auto banning = [](const std::string& networks) {
+        return tests::applications_of({app("a", "a.x", "'deny':[" + networks + "]")});
+    };
+    const auto before = banning("'1.1.0.0/16','2.0.0.0/8'");
+    EXPECT_EQ(lifted_bans(before, banning("'1.0.0.0/8'")), Lines{"the ban on 2.0.0.0/8 at a.x"});
+    EXPECT_EQ(lifted_bans(before, banning("'1.0.0.0/8','2.0.0.0/8'")), Lines{});
+}
+
+TEST(DroppedGuards, list_a_removed_site_only_if_it_was_guarded_and_nothing_replaces_it) {
+    const auto open = tests::applications_of({app("a", "a.x")});
+    const auto guarded = tests::applications_of({app("a", "a.x", office)});
+    EXPECT_EQ(removed_guarded_sites(guarded, {}), Lines{"a.x"});
+    EXPECT_EQ(removed_guarded_sites(guarded, guarded), Lines{});
+    EXPECT_EQ(removed_guarded_sites(open, {}), Lines{});
 }
 
 TEST(DroppedGuards, are_compared_within_the_files) {

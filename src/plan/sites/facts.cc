@@ -21,4 +21,11 @@ Result<service::ReadApplications> MachineFacts::read(const ApplicationFile& file
     return found;
 }
 
+ApplicationFile MachineFacts::spelled(const ApplicationFile& file) const {
+    Json json = file.to_json();
+    Mistakes mistakes;
+    (void)service::read_applications(json, "", mistakes, access);
+    return mistakes.count() > 0 ? file : ApplicationFile::from_json(json);
+}
+
 }  // namespace scrimp::plan

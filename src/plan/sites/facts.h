@@ -69,6 +69,9 @@ struct MachineFacts {
 
     /// Returns what the node would read from the file. The error begins with a key.
     [[nodiscard]] Result<service::ReadApplications> read(const ApplicationFile& file) const;
+    /// Returns a valid file with its values in their canonical form. A typed `path-options` value
+    /// becomes ApplicationEntry::paths.
+    [[nodiscard]] ApplicationFile spelled(const ApplicationFile& file) const;
 };
 
 }  // namespace scrimp::plan

@@ -140,6 +140,23 @@ Result<void> check_set_options(const Selection& selection, const service::Applic
     });
 }
 
+Result<void> check_list_known(const Selection& selection, const std::string& key,
+                              const std::vector<admin::SiteReport>& reports) {
+    for (const admin::SiteReport& report : reports) {
+        for (const service::OverruledOption& each : report.overruled) {
+            if (each.key != key || !each.changed.empty() ||
+                !service::is_path_within(selection.path, each.path))
+                continue;
+            return fail(fmt::format(
+                "{0} of {1}{2} on {3} is not the list that this machine knows. Nothing was "
+                "changed. First set the whole list: scrimplb set {1}{2} {0} VALUE",
+                key, selection.domain, each.path,
+                each.machines.empty() ? report.balancer : shortened_list(each.machines)));
+        }
+    }
+    return {};
+}
+
 Result<ServedOptions> check_served_options(const service::Application& served,
                                            const std::string& domain, bool drops_guards,
                                            const std::vector<admin::SiteReport>& reports) {

@@ -36,4 +36,9 @@ struct ServedOptions {
     const service::Application& served, const std::string& domain, bool drops_guards,
     const std::vector<admin::SiteReport>& reports);
 
+/// --add and --remove start from the list that this machine knows. Fails if a balancer applies
+/// another one, because the files of the backends differ or the balancer has its own rule.
+[[nodiscard]] Result<void> check_list_known(const Selection& selection, const std::string& key,
+                                            const std::vector<admin::SiteReport>& reports);
+
 }  // namespace scrimp::plan

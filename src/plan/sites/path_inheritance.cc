@@ -74,6 +74,13 @@ bool is_header_key(std::string_view key) {
            key == service::option_key::response_headers;
 }
 
+const Json& own_value(const ApplicationEntry& entry, std::string_view path, std::string_view key) {
+    static const Json missing;
+    if (path.empty()) return value_of(entry.values, key);
+    const auto found = std::ranges::find(entry.paths, path, &PathEntry::path);
+    return found == entry.paths.end() ? missing : value_of(found->values, key);
+}
+
 const Json& effective_value(const ApplicationEntry& entry, std::string_view path,
                             std::string_view key) {
     for (const std::string_view around : service::paths_around(path)) {

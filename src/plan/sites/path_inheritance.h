@@ -16,6 +16,10 @@ namespace scrimp::plan {
 
 [[nodiscard]] bool is_header_key(std::string_view key);
 
+/// The value that the path has itself, or null. An empty path means the site.
+[[nodiscard]] const Json& own_value(const ApplicationEntry& entry, std::string_view path,
+                                    std::string_view key);
+
 /// The value that applies at the path: its own, or else that of the nearest path around it, or else
 /// the site's. An empty path means the site.
 [[nodiscard]] const Json& effective_value(const ApplicationEntry& entry, std::string_view path,

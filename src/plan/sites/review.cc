@@ -73,6 +73,8 @@ void add_findings(std::span<const NamedSite> named, const Evaluation& evaluation
     for (const AccessChange& change : evaluation.changes) {
         const auto keys = unnamed_keys(named, change.site.key, change.weakened);
         if (keys.empty()) continue;
+        if (review.unbanned_site.empty() && std::ranges::count(keys, service::option_key::deny) > 0)
+            review.unbanned_site = change.site.label;
         review.openings.push_back(
             fmt::format("{} is no longer protected by {} as before ({} -> {})", change.site.label,
                         shortened_list(keys), change.before, change.after));
@@ -113,6 +115,26 @@ std::string sentences(const std::vector<std::string>& lines) {
     return fmt::to_string(fmt::join(lines, "; "));
 }
 
+/// Says how to continue, with or without the opening.
+std::string advice_against_opening(SiteVerb verb, const Review& review, bool drops_guards) {
+    const std::string accept = "To remove this protection, repeat the command with --drop-guards";
+    if (drops_guards) {
+        return "`serve` replaces all options, whereas `scrimplb set SITE KEY VALUE` changes one "
+               "and keeps the guards. " +
+               accept;
+    }
+    if (verb == SiteVerb::Serve)
+        return "To keep the protection, give this command the same guards. " + accept;
+    if (verb == SiteVerb::Unserve)
+        return "To close the site instead, run `scrimplb set SITE deny 0.0.0.0/0 ::/0`. " + accept;
+    if (verb == SiteVerb::Rollback) return accept;
+    if (review.unbanned_site.empty())
+        return "Name these sites in the command, or guard them separately. " + accept;
+    return fmt::format(
+        "To ban an address and keep the other bans, run `scrimplb set {} deny --add ADDRESS`. {}",
+        review.unbanned_site, accept);
+}
+
 bool is_within(const ServedSite& served, const service::Site& site) {
     const service::SiteKey& key = served.site.key;
     const bool is_udp = key.port != key.listen_port();
@@ -150,8 +172,9 @@ std::string lost_login_text(const LostLogin& login) {
     return fmt::format("{} loses its authentication service '{}'", login.site, login.service);
 }
 
-Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards,
-                          const Consent& consent) {
+Result<std::optional<Question>> decide(SiteVerb verb, const Review& review,
+                                       const std::vector<std::string>& dropped,
+                                       const Consent& consent) {
     const std::string unchanged = ". Nothing was changed";
     if (verb != SiteVerb::Unserve && !consent.force) {
         if (!review.lost_logins.empty()) {
@@ -164,15 +187,14 @@ Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards
         }
         if (!review.rejections.empty()) return fail(sentences(review.rejections) + unchanged);
     }
-    if (consent.drop_guards) return Permission::Granted;
-    if (verb == SiteVerb::Set && !review.openings.empty()) {
-        return fail("this change also removes protection that you did not specify: " +
-                    sentences(review.openings) + unchanged +
-                    ". Name these sites in the command, guard them separately, or add "
-                    "--drop-guards to open them");
-    }
-    const bool opens = drops_guards || !review.openings.empty();
-    return opens && consent.has_terminal ? Permission::AskFirst : Permission::Granted;
+    if (consent.drop_guards || (dropped.empty() && review.openings.empty())) return std::nullopt;
+    std::vector<std::string> effects = review.openings;
+    if (!dropped.empty()) effects.push_back("`serve` would drop " + shortened_list(dropped));
+    const std::string advice = advice_against_opening(verb, review, !dropped.empty());
+    const std::string opening =
+        "also removes protection that you did not specify: " + sentences(effects);
+    if (!consent.has_terminal) return fail("this change " + opening + unchanged + ". " + advice);
+    return Question{"This change " + opening, "nothing was changed. " + advice};
 }
 
 std::optional<std::vector<service::SiteKey>> ended_sites(const Evaluations& evaluations) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -22,6 +23,7 @@ struct Review {
     std::vector<std::string> rejections{};   ///< Why a balancer would not serve the change.
     std::vector<std::string> lost_logins{};  ///< Other sites that would close.
     std::vector<std::string> unchecked{};    ///< What could not be checked, and why.
+    std::string unbanned_site{};             ///< The first site among `openings` that loses a ban.
 };
 
 /// `evaluations` has one entry for each balancer, and one from evaluate_locally() unless
@@ -34,7 +36,7 @@ struct Review {
 /// "shop.example loses its authentication service 'sso'".
 [[nodiscard]] std::string lost_login_text(const LostLogin& login);
 
-enum class SiteVerb : std::uint8_t { Serve, Set, Unserve };
+enum class SiteVerb : std::uint8_t { Serve, Set, Unserve, Rollback };
 
 /// How the command was run.
 struct Consent {
@@ -43,12 +45,19 @@ struct Consent {
     bool has_terminal = false;
 };
 
-enum class Permission : std::uint8_t { Granted, AskFirst };
+/// What the person at the terminal must confirm.
+struct Question {
+    std::string text;     ///< What the command would open.
+    std::string refusal;  ///< The error after any answer but yes.
+};
 
-/// Fails if the command must not change anything. `drops_guards` says that `serve` removes guards
-/// from the site's own file.
-[[nodiscard]] Result<Permission> decide(SiteVerb verb, const Review& review, bool drops_guards,
-                                        const Consent& consent);
+/// Decides for every verb whether it may open more than was typed: --drop-guards allows that, a
+/// terminal gets the returned question, and otherwise the command fails. It also fails if a
+/// balancer would reject the change. `dropped` lists the guards that `serve` removes from the
+/// site's file.
+[[nodiscard]] Result<std::optional<Question>> decide(SiteVerb verb, const Review& review,
+                                                     const std::vector<std::string>& dropped,
+                                                     const Consent& consent);
 
 /// Says which machines still serve the site after `unserve`, as in "home (shop.example)". Empty if
 /// none does.

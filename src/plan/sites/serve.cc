@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "plan/sites/kept_guards.h"
+#include "plan/sites/own_paths.h"
 #include "plan/sites/upstream_host.h"
 #include "service/application/option_rows.h"
 #include "service/routing/places.h"
@@ -32,13 +34,18 @@ class ServePlanner {
             return std::move(plan_);
         }
         name_ = read_text(value_of(request_.options, file_key::name)).value_or("");
-        if (name_.empty() && replaced_ != nullptr) name_ = replaced_->application.name.text();
-        return fit_to_cluster().and_then([this] { return fit_to_machine(); }).map([&] {
-            add_file(std::move(entry));
-            name_sites();
-            note_final_slashes();
-            return std::move(plan_);
-        });
+        if (name_.empty() && replaced_ != nullptr && !splits())
+            name_ = replaced_->application.name.text();
+        return fit_to_cluster()
+            .and_then([this] { return fit_to_machine(); })
+            .and_then([this] { return take_path(); })
+            .map([&] {
+                add_file(std::move(entry));
+                keep_previous_guards();
+                name_sites();
+                note_final_slashes();
+                return std::move(plan_);
+            });
     }
 
   private:
@@ -70,6 +77,46 @@ class ServePlanner {
             if (found == nullptr || has_port) found = &each;
         }
         return found;
+    }
+
+    /// Whether the typed path is only one of the replaced application's paths.
+    [[nodiscard]] bool splits() const {
+        return replaced_ != nullptr && request_.site.prefix() && request_.paths.size() == 1 &&
+               replaced_->application.options->paths.size() > 1;
+    }
+
+    /// The replaced application keeps its file and its other paths.
+    Result<void> take_path() {
+        if (!splits()) return {};
+        const service::Application& previous = replaced_->application;
+        const std::string& path = request_.paths.front();
+        const auto is_typed = [this](const service::Domain& each) {
+            return std::ranges::count(request_.site.domains, each.text()) > 0;
+        };
+        if (!std::ranges::all_of(previous.domains, is_typed)) {
+            return fail(fmt::format(
+                "the application '{}' serves {} on several domains. Name all of them, separated by "
+                "commas",
+                previous.name.text(), path));
+        }
+        const Result<ApplicationFile>& file = machine_.files.at(replaced_->path).contents;
+        if (!file) return tl::unexpected(file.error());
+        plan_.edits.push_back(
+            {FileEdit::Action::Update, replaced_->path, without_path(*file, previous, path)});
+        plan_.notes.push_back(fmt::format("the application '{}' keeps {}", previous.name.text(),
+                                          shortened_list(paths_without(previous, path))));
+        return {};
+    }
+
+    void keep_previous_guards() {
+        if (!facts_.keeps_guards || replaced_ == nullptr) return;
+        const std::vector<std::string> kept =
+            keep_guards(plan_.edits.back().contents, *replaced_, first_domain(), machine_);
+        if (kept.empty()) return;
+        plan_.notes.push_back(fmt::format(
+            "the site keeps {}. To remove a guard, run `scrimplb unset SITE KEY`, or add "
+            "--drop-guards",
+            shortened_list(kept)));
     }
 
     [[nodiscard]] Result<void> check_replaceable() const {
@@ -153,6 +200,8 @@ class ServePlanner {
 
     Result<void> fit_to(const RoutedApplication& other, const std::string& domain) {
         const bool has_site = share_paths(other.paths, request_.paths);
+        // A path that leaves an application keeps its name only to share it with other machines.
+        if (splits() && other.machines == std::vector{machine_.node_name}) return {};
         if (has_site && name_.empty() && service::Name::parse(other.name)) name_ = other.name;
         std::vector<std::string> machines = other.machines;
         const bool is_replaced = replaced_ != nullptr &&
@@ -261,9 +310,10 @@ class ServePlanner {
             set_value(each.values, file_key::name, is_default ? Json() : Json(plan_.name));
             if (shares_domain_) each.values.emplace(service::option_key::paths, Json::array({"/"}));
         }
-        plan_.edits.push_back({FileEdit::Action::Replace,
-                               replaced_ != nullptr ? replaced_->path : path_for(own_name),
-                               std::move(file)});
+        plan_.edits.push_back(
+            {FileEdit::Action::Replace,
+             replaced_ != nullptr && !splits() ? replaced_->path : path_for(own_name),
+             std::move(file)});
     }
 
     /// "/admin/" does not match "/admin", which then lacks the site's guards.
@@ -277,8 +327,21 @@ class ServePlanner {
         }
     }
 
+    /// A site that only a wildcard or a shorter path has served so far is not in the cluster.
+    [[nodiscard]] bool is_in_cluster(const service::SiteKey& site) const {
+        const std::string path = site.path + "/";
+        const auto has_site = [&](const RoutedApplication& each) {
+            return has_same_transport(each.protocol) && share_paths(each.paths, {&path, 1});
+        };
+        return std::ranges::any_of(facts_.domains, [&](const DomainFacts& each) {
+            return (site.domain.empty() || site.domain == each.domain) &&
+                   std::ranges::any_of(each.applications, has_site);
+        });
+    }
+
     /// A new site names the guards in its flags. Where the file had the site already, every guard
-    /// counts as named, because dropped_guards() reports those that the new file lacks.
+    /// counts as named, because dropped_guards() reports those that the new file lacks. With
+    /// --all-backends, so do the guards that other backends have for the same site.
     void name_sites() {
         std::vector<std::string> all_keys;
         service::for_each_option([&all_keys](const auto& row) {
@@ -296,7 +359,8 @@ class ServePlanner {
                                  : std::vector<service::SiteKey>();
         for (const service::SiteKey& site : service::SiteKey::all_of(typed)) {
             const bool exists = std::ranges::count(existing, site) > 0;
-            plan_.named.push_back({site, exists ? all_keys : named_keys(request_.options)});
+            const bool names_all = exists || (facts_.is_for_all_backends && is_in_cluster(site));
+            plan_.named.push_back({site, names_all ? all_keys : named_keys(request_.options)});
             if (!exists) plan_.new_sites.push_back(site);
         }
     }

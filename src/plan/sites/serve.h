@@ -35,6 +35,9 @@ struct ServeFacts {
     std::vector<DomainFacts> domains;
     /// Set by --force, --print and --drop-guards: a file is rewritten even if it has every option.
     bool rewrites = false;
+    /// Nobody can confirm that the guards of the previous file are dropped, so they are kept.
+    bool keeps_guards = false;
+    bool is_for_all_backends = false;  ///< --all-backends
 };
 
 struct ServePlan : SitePlan {

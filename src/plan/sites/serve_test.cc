@@ -15,6 +15,8 @@ struct ServeCase {
     std::string flags = "{}";
     NamedTexts files{};
     std::vector<DomainFacts> domains{};
+    bool keeps_guards = false;
+    bool is_for_all_backends = false;
 };
 
 Result<ServePlan> planned(const ServeCase& row) {
@@ -24,7 +26,10 @@ Result<ServePlan> planned(const ServeCase& row) {
                row.target.empty() ? std::nullopt : std::optional(tests::target_of(row.target)),
                tests::values_of(row.flags))
         .and_then([&](const ServeRequest& request) {
-            return plan_serve(request, {machine, row.domains});
+            return plan_serve(request, {.machine = machine,
+                                        .domains = row.domains,
+                                        .keeps_guards = row.keeps_guards,
+                                        .is_for_all_backends = row.is_for_all_backends});
         });
 }
 
@@ -225,6 +230,72 @@ TEST(ServePlanner, names_only_the_given_guards_for_a_new_site) {
     EXPECT_TRUE(names({"a.x", "80", {}, "{'allow':'10.0.0.0/8'}"}, "allow"));
     EXPECT_FALSE(names({"a.x", "80", {}, "{'allow':'10.0.0.0/8'}"}, "basic-auth"));
     EXPECT_TRUE(names({"a.x", "80", {}, "{}", {{"a.x", shop}}}, "basic-auth"));
+}
+
+TEST(ServePlanner, names_the_guards_of_other_backends_only_for_all_backends_of_the_same_site) {
+    const auto names_allow = [](const char* site, bool is_for_all_backends) {
+        const DomainFacts domain{
+            .domain = "a.x", .applications = {{.name = "a.x", .paths = {"/"}, .machines = {"b1"}}}};
+        const ServeCase row{site, "80", {}, "{}", {}, {domain}, true, is_for_all_backends};
+        return std::ranges::count(planned(row).value().named.at(0).keys, "allow") > 0;
+    };
+    EXPECT_TRUE(names_allow("a.x", true));
+    EXPECT_FALSE(names_allow("a.x", false));
+    EXPECT_FALSE(names_allow("a.x/api", true));
+}
+
+TEST(ServePlanner, keeps_the_omitted_guards_in_a_script) {
+    const auto file = [](const std::string& members) {
+        return "{'domains':['a.x'],'application-port':80," + members + "}";
+    };
+    const auto row = [&file](const std::string& before, const char* flags,
+                             const std::string& after) {
+        return ServeCase{"a.x",
+                         "80",
+                         {{"a.x", file(after)}, {"note", "the site keeps"}},
+                         flags,
+                         {{"a.x", file(before)}},
+                         {},
+                         true};
+    };
+    const std::string office = "'allow':['10.0.0.0/8']";
+    const std::string admin = "'path-options':[{'path':'/admin'," + office + "}]";
+    const std::string ann = "'basic-auth':['ann:$apr1$days$ugQ5/sOM5Lpxdq3zg9UjP0']";
+    const std::string either = office + "," + ann + ",'satisfy':'any'";
+    expect_all({
+        row(office + ",'hsts':false", "{}", office),
+        row(admin, "{}", admin),
+        row(either, "{}", either),
+        row(either, "{'allow':['1.0.0.0/8']}", "'allow':['1.0.0.0/8']," + ann),
+        row("'deny':['1.0.0.0/8']", "{'deny':['2.0.0.0/8']}", "'deny':['2.0.0.0/8','1.0.0.0/8']"),
+    });
+}
+
+TEST(ServePlanner, takes_one_of_several_paths_out_of_its_application) {
+    const NamedTexts files = {{"a.x",
+                               "{'domains':['a.x'],'application-port':80,'paths':['/a','/b'],"
+                               "'path-options':[{'path':'/b','allow':['10.0.0.0/8']}]}"}};
+    expect_all({
+        {"a.x/a",
+         "81",
+         {{"a.x",
+           "{'domains':['a.x'],'application-port':80,'paths':['/b'],'allow':['10.0.0.0/8']}"},
+          {"a.x-a", "{'name':'a.x-a','domains':['a.x'],'application-port':81,'paths':['/a']}"}},
+         "{}",
+         files,
+         {},
+         true},
+        {"a.x/b",
+         "81",
+         {{"a.x", "{'domains':['a.x'],'application-port':80,'paths':['/a']}"},
+          {"a.x-b",
+           "{'name':'a.x-b','domains':['a.x'],'application-port':81,'paths':['/b'],"
+           "'allow':['10.0.0.0/8']}"}},
+         "{}",
+         files,
+         {},
+         true},
+    });
 }
 
 TEST(UpstreamHost, follows_the_typed_address_and_the_listeners) {

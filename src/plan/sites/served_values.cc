@@ -23,7 +23,7 @@ std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const Mac
         std::ranges::move(changes_of(typed, domain.text(), facts.changes),
                           std::back_inserter(placed));
     }
-    ApplicationFile file = edit.contents;
+    ApplicationFile file = facts.spelled(edit.contents);
     std::vector<service::OverruledOption> kept;
     for (const PlacedChange& each : placed) {
         const service::OptionChange& latest = each.in_force->change;
@@ -57,7 +57,7 @@ std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const Mac
         }
         for (ApplicationEntry& entry : file.entries) entry.set(each.path, latest.key, value);
     }
-    if (facts.read(file)) edit.contents = std::move(file);
+    if (!kept.empty() && facts.read(file)) edit.contents = std::move(file);
     return kept;
 }
 

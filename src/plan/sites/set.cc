@@ -1,12 +1,14 @@
 #include "plan/sites/set.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/sorted.h"
+#include "plan/sites/own_paths.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/shared_options.h"
 #include "plan/sites/upstream_host.h"
@@ -30,12 +32,15 @@ bool restricts_access(std::string_view key) {
 
 class SetPlanner {
   public:
-    SetPlanner(const SetRequest& request, const MachineFacts& facts, Selection selection)
-        : request_(request), facts_(facts), selection_(std::move(selection)) {}
+    SetPlanner(SetRequest request, const MachineFacts& facts, Selection selection)
+        : request_(std::move(request)), facts_(facts), selection_(std::move(selection)) {}
 
     Result<SetPlan> plan() && {
-        if (const Result<void> chosen = choose_transport(); !chosen)
-            return tl::unexpected(chosen.error());
+        const Result<void> prepared =
+            choose_transport().and_then([this] { return check_per_path(); }).and_then([this] {
+                return resolve_edit();
+            });
+        if (!prepared) return tl::unexpected(prepared.error());
         for (const LocalApplication* const instance : selection_.instances) {
             if (const Result<void> changed = change(*instance); !changed)
                 return tl::unexpected(changed.error());
@@ -43,6 +48,9 @@ class SetPlanner {
         if (const Result<void> replaced = replace_instances(); !replaced)
             return tl::unexpected(replaced.error());
         name_sites(selection_, named_keys(request_.options));
+        if (request_.edit && request_.options.contains(service::option_key::deny) &&
+            !request_.edit->removed.empty())
+            name_sites(selection_, {std::string(service::option_key::deny)});
         // New credentials replace the old ones on every domain, which is no loss of protection.
         for (const auto key : {service::option_key::basic_auth, service::option_key::client_ca}) {
             if (value_of(request_.options, key).is_null()) continue;
@@ -90,6 +98,100 @@ class SetPlanner {
         std::erase_if(instances, [&](const LocalApplication* each) {
             return is_udp(each) != (port->protocol == service::Protocol::Udp);
         });
+        return {};
+    }
+
+    /// An option of the whole application would also change the paths that were not typed.
+    [[nodiscard]] Result<void> check_per_path() const {
+        const service::Application& application = selection_.instances.front()->application;
+        if (!selection_.is_inner || !is_one_of_paths(application, selection_.path)) return {};
+        for (const auto& [key, value] : request_.options) {
+            const service::Applies* const applies = service::where_applies(key);
+            if (applies != nullptr && applies->scope == service::OptionScope::Path) continue;
+            return fail(fmt::format(
+                "{0} applies to all paths of the application '{1}', which also serves {2}. To "
+                "change it for all of them, name the application: scrimplb {3} {1} {0}{4}",
+                key, application.name.text(),
+                shortened_list(paths_without(application, selection_.path)),
+                value.is_null() ? "unset" : "set", value.is_null() ? "" : " VALUE"));
+        }
+        return {};
+    }
+
+    /// Replaces the typed entries with the whole list that results from them.
+    Result<void> resolve_edit() {
+        if (!request_.edit) return {};
+        const LocalApplication& local = *selection_.instances.front();
+        if (const Result<ApplicationEntry*> entry = entry_of(local); !entry)
+            return tl::unexpected(entry.error());
+        auto& [key, value] = *request_.options.begin();
+        const std::string path = selection_.is_inner ? selection_.path : "";
+        const Result<ApplicationEntry> current = lists_in_force(local);
+        if (!current) return tl::unexpected(current.error());
+        const Result<Json> edited =
+            edited_option(*current, site_at(local, ""), path, key, *request_.edit, plan_.notes);
+        if (!edited) return tl::unexpected(edited.error());
+        value = *edited;
+        // A path must not get a copy of an unchanged list, which would no longer follow the site's.
+        changes_path_ = path.empty() || !own_value(*current, path, key).is_null() ||
+                        (!value.is_null() && value != effective_value(*current, path, key));
+        return {};
+    }
+
+    [[nodiscard]] std::string site_at(const LocalApplication& local, std::string_view path) const {
+        const std::vector<std::string>& own = local.application.options->paths;
+        const bool is_only_path = path.empty() && !selection_.is_inner && own.size() == 1;
+        return service::site_text(local.application, selection_.domain,
+                                  is_only_path ? std::string_view(own.front()) : path);
+    }
+
+    /// Returns the application's entry with the edited key's values in force at every path.
+    [[nodiscard]] Result<ApplicationEntry> lists_in_force(const LocalApplication& local) const {
+        const std::string& key = request_.options.begin()->first;
+        ApplicationEntry entry = stored_entry(local);
+        for (const PlacedChange& each :
+             changes_of(local.application, selection_.domain, facts_.changes)) {
+            if (each.in_force->change.key != key) continue;
+            if (!each.in_force->conflicting.empty()) {
+                return fail(fmt::format(
+                    "{0} of {1} was changed concurrently on {2}. First set the whole list: "
+                    "scrimplb set {1} {0} VALUE",
+                    key, site_at(local, each.path), shortened_list(each.in_force->conflicting)));
+            }
+            write_in_force(local.application, each, entry);
+        }
+        return entry;
+    }
+
+    /// A client that an edit locks out also loses the paths that have a list of their own. With
+    /// `is_twin`, that includes the list at `where` itself.
+    Result<void> revoke_within(const LocalApplication& local, const Selection& where,
+                               bool is_twin) {
+        if (!request_.edit) return {};
+        const std::string& key = request_.options.begin()->first;
+        const Result<ApplicationEntry> current = lists_in_force(local);
+        if (!current) return tl::unexpected(current.error());
+        const std::string outer = where.is_inner ? where.path : "";
+        std::map<std::string, Json> lists;
+        if (is_twin) lists.emplace(outer, effective_value(*current, outer, key));
+        for (const PathEntry& each : current->paths) {
+            // A path inherits new bans.
+            if (key != service::option_key::deny && each.path != outer &&
+                service::is_path_within(each.path, outer) && each.values.contains(key))
+                lists.emplace(each.path, value_of(each.values, key));
+        }
+        for (const auto& [path, list] : lists) {
+            const std::string site = site_at(local, path);
+            const ListEdit revoking = revoking_part(key, list, *request_.edit);
+            const Result<Json> edited = edited_list(site, key, list, revoking);
+            if (!edited) return tl::unexpected(edited.error());
+            if (*edited == list) continue;
+            const Selection inner{{&local}, where.domain, path, !path.empty()};
+            if (Result<void> set = guard_instance(local, inner, key, *edited); !set) return set;
+            std::erase(plan_.notes, fmt::format("{} keeps its own {}", site, key));
+            plan_.notes.push_back(fmt::format("{} has its own {}, which changes too", site, key));
+            name_sites(where, {key});
+        }
         return {};
     }
 
@@ -163,9 +265,10 @@ class SetPlanner {
             // The guards of other paths stay out of the file, where a later `serve` would remove
             // them.
             const auto own = std::ranges::find(entry.paths, each.path, &PathEntry::path);
-            const bool is_affected = service::is_path_within(selection_.path, each.path) ||
-                                     is_header_key(latest.key) ||
-                                     (own != entry.paths.end() && own->values.contains(latest.key));
+            const bool is_affected =
+                service::is_path_within(selection_.path, each.path) || is_header_key(latest.key) ||
+                (!selection_.is_inner && is_one_of_paths(local.application, each.path)) ||
+                (own != entry.paths.end() && own->values.contains(latest.key));
             if ((moves || (typed.contains(latest.key) && is_affected)) && !needs_file &&
                 each.in_force->conflicting.empty())
                 write_in_force(local.application, each, entry);
@@ -206,17 +309,32 @@ class SetPlanner {
             (*entry)->values.emplace(file_key::name, local.application.name.text());
         if (request_.target) move_to_target(**entry, local.application, *request_.target);
         for (const auto& [key, value] : request_.options) {
+            if (!changes_path_) continue;
             if (Result<void> set = set_at(local, **entry, selection_, key, value); !set) return set;
+            if (request_.edit && key == service::option_key::paths)
+                fit_to_paths(**entry, value.get<std::vector<std::string>>());
         }
-        return {};
+        return revoke_within(local, selection_, false);
     }
 
     Result<void> set_at(const LocalApplication& local, ApplicationEntry& entry,
                         const Selection& where, const std::string& key, const Json& value) {
-        plan_.assignments.push_back({&local, where.is_inner ? where.path : "", key});
-        return set_option(
-            entry, service::site_text(where.instances.front()->application, where.domain, ""),
-            where.is_inner ? where.path : "", key, value, plan_.notes);
+        const std::string site =
+            service::site_text(where.instances.front()->application, where.domain, "");
+        std::vector<std::string> paths{where.is_inner ? where.path : ""};
+        // The application's paths within the typed one are sites of their own, and do not inherit.
+        for (const std::string& each : local.application.options->paths) {
+            const std::string own(service::without_slash(each));
+            if (where.is_inner && own != where.path && service::is_path_within(own, where.path) &&
+                own_value(entry, own, key) == own_value(entry, where.path, key))
+                paths.push_back(own);
+        }
+        for (const std::string& path : paths) {
+            plan_.assignments.push_back({&local, path, key});
+            if (Result<void> set = set_option(entry, site, path, key, value, plan_.notes); !set)
+                return set;
+        }
+        return {};
     }
 
     /// Leaves one entry for each target. A bare port moves the instances on several devices alike.
@@ -279,10 +397,16 @@ class SetPlanner {
                 const bool is_editable = instance->source == LocalApplication::Source::Container ||
                                          (facts_.files.contains(instance->path) &&
                                           facts_.files.at(instance->path).contents);
-                if (is_editable && !follows(*instance, twin, key)) continue;
+                if (is_editable && !follows(*instance, twin, key)) {
+                    if (Result<void> revoked = revoke_within(*instance, twin, true); !revoked)
+                        return revoked;
+                    continue;
+                }
                 const std::string site =
                     service::site_text(instance->application, twin.domain, twin.path);
-                const Result<void> set = guard_instance(*instance, twin, key, value);
+                const Result<void> set = guard_instance(*instance, twin, key, value).and_then([&] {
+                    return revoke_within(*instance, twin, false);
+                });
                 if (!set) {
                     return fail(fmt::format(
                         "{} reaches the same application, and cannot get this guard: {}. To guard "
@@ -326,7 +450,7 @@ class SetPlanner {
     }
 
     void name_sites(const Selection& where, const std::vector<std::string>& keys) {
-        const bool names_all_paths = selection_.is_by_name && !request_.site.prefix();
+        const bool names_all_paths = !selection_.is_inner && !request_.site.prefix();
         for (const LocalApplication* const instance : where.instances) {
             const service::Application& application = instance->application;
             for (const service::Domain& domain : application.domains) {
@@ -362,11 +486,12 @@ class SetPlanner {
                               shortened_list(others));
     }
 
-    const SetRequest& request_;
+    SetRequest request_;  ///< After resolve_edit(), `options` has the edited list.
     const MachineFacts& facts_;
     Selection selection_;
     SetPlan plan_;
     std::set<const LocalApplication*> changed_;
+    bool changes_path_ = true;  ///< False if an edit leaves a path with the list that it inherits.
 };
 
 }  // namespace

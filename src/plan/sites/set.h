@@ -7,6 +7,7 @@
 #include "base/result.h"
 #include "plan/input/target.h"
 #include "plan/sites/facts.h"
+#include "plan/sites/list_edit.h"
 #include "plan/sites/selection.h"
 #include "plan/sites/site_plan.h"
 #include "service/input/site.h"
@@ -19,6 +20,8 @@ struct SetRequest {
     std::optional<Target> target{};  ///< Set by the keys `port`, `folder` and `application-socket`.
     OptionValues options{};          ///< A null value removes the option.
     std::vector<Target> more_targets{};  ///< With `target`, they replace all of the site's targets.
+    /// For --add and --remove. `options` then has only the list's key, and its value is ignored.
+    std::optional<ListEdit> edit{};
 
     /// Whether the change can keep requests from reaching the application.
     [[nodiscard]] bool affects_connection() const;

@@ -204,6 +204,57 @@ TEST(SetPlanner, copies_the_headers_of_the_site_to_a_path_but_not_its_bans) {
     });
 }
 
+TEST(SetPlanner, changes_only_the_typed_one_of_several_paths) {
+    const std::string paths = "'name':'app','paths':['/admin','/api'],";
+    const NamedTexts open = {{"a", with(paths + "'hsts':false")}};
+    const NamedTexts guarded = {{"a", with(paths + office)}};
+    const std::string whole = with(paths + "'hsts':false," + office);
+    expect_all({
+        {open,
+         "a.x/admin",
+         set_office,
+         {{"a", with(paths + "'hsts':false," + admin_with(office))}}},
+        {open, "a.x", set_office, {{"a", whole}}},
+        {open, "app", set_office, {{"a", whole}}},
+        {open, "a.x/admin", "81", {{"error", "scrimplb serve a.x/admin 81"}}},
+        {open, "a.x/admin", "{'weight':5}", {{"error", "scrimplb set app weight VALUE"}}},
+        {guarded, "a.x/admin", "{'allow':null}", {{"error", "inherits allow"}}},
+    });
+}
+
+TEST(SetPlanner, adds_and_removes_single_entries) {
+    const auto expect_edit = [](const std::string& members, const char* site, const char* key,
+                                const std::string& added, const std::string& removed,
+                                const NamedTexts& expected) {
+        SCOPED_TRACE(members + " + " + added + " - " + removed);
+        const SetRequest request{.site = tests::site_of(site),
+                                 .options = {{key, true}},
+                                 .edit = ListEdit{tests::json_of(added), tests::json_of(removed)}};
+        const MachineFacts machine = tests::machine_with({{"a", with(members)}});
+        tests::expect_plan(plan_set(request, machine), expected);
+    };
+    const std::string lan = "['192.168.0.0/16']";
+    const std::string both = "'allow':['10.0.0.0/8','192.168.0.0/16']";
+    const std::string ban = "'deny':" + lan;
+    expect_edit(office, "a.x", "allow", lan, "null", {{"a", with(both)}});
+    expect_edit(both, "a.x", "allow", lan, "null", {{"a", "keep"}});
+    expect_edit(both, "a.x", "allow", "null", lan, {{"a", with(office)}});
+    expect_edit(office, "a.x", "allow", "null", lan, {{"a", "keep"}, {"note", "does not list"}});
+    expect_edit(office, "a.x", "allow", "null", "['10.0.0.0/8']", {{"error", "unset a.x allow"}});
+    expect_edit(office, "a.x", "allow", "null", "['10.0.0.1/32']", {{"error", "still include"}});
+    expect_edit(ann, "a.x", "basic-auth", "null", "['ann']", {{"error", "the last entry"}});
+    expect_edit(ban, "a.x", "deny", "null", lan, {{"a", with()}});
+    expect_edit(ban, "a.x/admin", "deny", "null", lan, {{"error", "Remove it there"}});
+    expect_edit(office, "a.x/admin", "allow", lan, "null",
+                {{"a", with(office + ("," + admin_with(both)))}});
+    expect_edit(both + "," + admin_with(both), "a.x", "allow", "null", lan,
+                {{"a", with(office + ("," + admin_with(office)))}, {"note", "changes too"}});
+    expect_edit("", "a.x", "domains", "null", "['a.x']", {{"error", "scrimplb unserve a.x"}});
+    expect_edit("'response-headers':{'x-a':'1','x-b':'2'}", "a.x", "response-headers",
+                "{'x-c':'3'}", "['X-A']",
+                {{"a", with("'response-headers':{'x-b':'2','x-c':'3'}")}});
+}
+
 TEST(SetPlanner, says_what_a_written_path_replaces) {
     const auto application =
         tests::application_of(tests::json_of(with("'response-headers':{'x-a':'1','x-b':'1'}," +

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "plan/sites/own_paths.h"
 #include "problems/site_kinds.h"
 #include "service/application/local.h"
 #include "service/application/options_json.h"
@@ -64,7 +65,10 @@ std::vector<PlacedChange> changes_of(const service::Application& application,
     };
     for (const auto* const found : changes.in_force(service::SiteKey::of(application, host, ""))) {
         const service::OptionChange& change = found->change;
-        if (has_path(change.site().path)) {
+        if (change.is_inner && change.owner() == change.site() &&
+            is_one_of_paths(application, change.within)) {
+            placed.push_back({change.within, found});
+        } else if (has_path(change.site().path)) {
             if (!change.is_inner || !change.is_unset()) placed.push_back({"", found});
         } else if (change.is_inner && has_path(change.within)) {
             placed.push_back({change.site().path, found});
@@ -83,6 +87,9 @@ bool write_in_force(const service::Application& application, const PlacedChange&
     Json value = value_at(service::options_object(in_force), latest.key);
     if (!value.is_null() && std::ranges::count(service::file_keys(), latest.key) > 0)
         value = "a file on " + latest.machine;
+    // One of the application's paths may have lost its own value.
+    if (is_one_of_paths(application, latest.site().path))
+        entry.set(latest.site().path, latest.key, nullptr);
     entry.set(change.path, latest.key, value);
     return true;
 }
@@ -122,9 +129,10 @@ std::vector<service::FileValue> shared_values(const service::Application& before
     std::vector<service::FileValue> values;
     for (const auto& [inner, option] : places) {
         if (!service::is_shared_key(option)) continue;
+        const bool is_inner = !inner.empty() && !is_one_of_paths(after, inner);
         for (service::SiteKey& site : service::SiteKey::all_of(after)) {
             if (!inner.empty()) site.path = inner;
-            values.push_back(service::file_value(after, {{site, option}, !inner.empty()}));
+            values.push_back(service::file_value(after, {{site, option}, is_inner}));
             values.back().digests.entries.clear();  // The node finds them in the file.
         }
     }

@@ -12,7 +12,8 @@ std::vector<std::string> named_keys(const OptionValues& options) {
     namespace key = service::option_key;
     std::vector<std::string> keys;
     for (const auto& [name, value] : options) {
-        if (service::is_access_key(name)) keys.push_back(name);
+        if (service::is_access_key(name) && (name != key::deny || value.is_null()))
+            keys.push_back(name);
     }
     if (keys.empty()) return keys;
     keys.emplace_back(key::satisfy);

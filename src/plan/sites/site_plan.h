@@ -41,7 +41,7 @@ struct SitePlan {
 };
 
 /// The keys that a command names if it changes these options. A changed guard can also bring an
-/// exception such as `satisfy` into effect.
+/// exception such as `satisfy` into effect. A new `deny` list does not name the bans that it omits.
 [[nodiscard]] std::vector<std::string> named_keys(const OptionValues& options);
 
 /// Whether two applications of one domain want the same requests. No path means "/".

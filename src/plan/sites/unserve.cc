@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "plan/sites/own_paths.h"
 #include "service/routing/places.h"
 #include "text/text_format.h"
 
@@ -21,7 +22,7 @@ bool is_removed_by(const LocalApplication& local, const service::Site& site) {
            (!prefix || share_paths({&*prefix, 1}, local.application.options->paths));
 }
 
-/// A file is removed as a whole, so it must not define more than the command names.
+/// A file is removed or changed as a whole, so it must not define more than the command names.
 Result<void> check_removable(const LocalApplication& local, const service::Site& site,
                              const MachineFacts& facts) {
     const std::string& domain = site.domains.front();
@@ -38,13 +39,6 @@ Result<void> check_removable(const LocalApplication& local, const service::Site&
                     "file, then run "
                     "`scrimplb reload`");
     }
-    const std::vector<std::string>& paths = local.application.options->paths;
-    if (site.prefix() && paths.size() > 1) {
-        return fail(fmt::format(
-            "{}, which serves {}. List the paths to keep in `scrimplb set {} paths`, or leave out "
-            "the path to remove all of them",
-            owned, shortened_list(paths), site.text()));
-    }
     const auto is_typed = [&site](const service::Domain& each) {
         return std::ranges::count(site.domains, each.text()) > 0;
     };
@@ -57,6 +51,25 @@ Result<void> check_removable(const LocalApplication& local, const service::Site&
                     "domains`, or name its "
                     "first domain to remove all of them",
                     owned, domain));
+}
+
+/// The application keeps its other paths.
+Result<void> remove_path(const LocalApplication& local, const service::Site& site,
+                         const MachineFacts& facts, UnservePlan& plan) {
+    if (local.source == LocalApplication::Source::Container) {
+        return fail(fmt::format(
+            "{} is one of several paths of a removed container. To forget all of them, omit the "
+            "path",
+            site.text()));
+    }
+    const Result<ApplicationFile>& file = facts.files.at(local.path).contents;
+    if (!file) return tl::unexpected(file.error());
+    if (local.index > 0) return {};
+    plan.edits.push_back(
+        {FileEdit::Action::Update, local.path, without_path(*file, local.application, site.path)});
+    plan.notes.push_back(fmt::format("the application '{}' keeps {}", local.application.name.text(),
+                                     shortened_list(paths_without(local.application, site.path))));
+    return {};
 }
 
 /// Removing nothing must not count as success if an application here goes on serving the site.
@@ -110,16 +123,23 @@ Result<UnservePlan> plan_unserve(const service::Site& site, const MachineFacts& 
         if (!is_removed_by(local, site)) continue;
         if (const Result<void> removable = check_removable(local, site, facts); !removable)
             return tl::unexpected(removable.error());
+        const bool keeps_paths = site.prefix() && local.application.options->paths.size() > 1;
+        if (keeps_paths) {
+            if (const Result<void> edited = remove_path(local, site, facts, plan); !edited)
+                return tl::unexpected(edited.error());
+            continue;
+        }
         plan.removed.push_back(&local);
         if (local.source == LocalApplication::Source::Container) continue;
         if (local.index == 0) plan.edits.push_back({FileEdit::Action::Remove, local.path});
         if (local.application.options->folder.empty())
             plan.drained.insert(local.application.name.text());
     }
-    if (plan.removed.empty())
+    if (plan.removed.empty() && plan.edits.empty())
         return check_not_covered(site, facts.applications).map([&plan] { return plan; });
     for (const LocalApplication& local : facts.applications) {
-        if (!is_removed_by(local, site)) plan.drained.erase(local.application.name.text());
+        if (std::ranges::count(plan.removed, &local) == 0)
+            plan.drained.erase(local.application.name.text());
     }
     // A path must outlast the site around it, which may have weaker guards.
     std::ranges::stable_sort(plan.edits, {}, [&facts](const FileEdit& edit) {

@@ -20,7 +20,8 @@ struct UnservePlan : SitePlan {
     std::set<std::string> drained{};
 };
 
-/// A site without a port stands for all ports, and a site without a path for all paths.
+/// A site without a port stands for all ports, and a site without a path for all paths. If an
+/// application has further paths than the site's, the plan updates its file instead of removing it.
 [[nodiscard]] Result<UnservePlan> plan_unserve(const service::Site& site,
                                                const MachineFacts& facts);
 

@@ -250,7 +250,18 @@ std::vector<Application> with_paths_apart(std::vector<Application> applications)
             applications.push_back(applications[i]);
             applications.back().options = with_guarded_paths(options, *of_paths);
         }
-        applications[i].options = with_guarded_paths(*applications[i].options, *of_paths);
+        Options rest = *applications[i].options;
+        const auto taken = std::erase_if(rest.paths, [&of_paths](const std::string& path) {
+            return std::ranges::any_of(
+                *of_paths, [&path](const Options& each) { return each.paths.front() == path; });
+        });
+        if (taken > 0 && rest.paths.empty()) {
+            // An application without paths would receive the whole domain.
+            applications[i] = std::move(applications.back());
+            applications.pop_back();
+        } else {
+            applications[i].options = with_guarded_paths(std::move(rest), *of_paths);
+        }
     }
     return applications;
 }

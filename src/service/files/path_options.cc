@@ -18,6 +18,13 @@
 namespace scrimp::service {
 namespace {
 
+/// Returns the application's own spelling of the path, or null if it is not one of its `paths`.
+const std::string* find_own_path(const Application& application, std::string_view path) {
+    const std::vector<std::string>& own = application.options->paths;
+    const auto found = std::ranges::find(own, path, without_slash);
+    return found == own.end() ? nullptr : &*found;
+}
+
 /// Spells the entry's path, and returns it without a final slash.
 Result<std::string> read_entry_path(Json& entry, const Application& application) {
     const auto& codec = codec::paths;
@@ -31,7 +38,7 @@ Result<std::string> read_entry_path(Json& entry, const Application& application)
     std::string path(without_slash(paths->front()));
     bool is_within = false;
     for (const std::string& own : paths_of(application)) {
-        if (without_slash(own) == path) {
+        if (without_slash(own) == path && (path.empty() || paths_of(application).size() == 1)) {
             return fail(in_quotes(own) +
                         " is the application's own path; set its options beside 'domains'");
         }
@@ -72,12 +79,6 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
             "per-path options cannot be used with tcp, udp, tls-passthrough or client-ca; set the "
             "option for the whole site");
     }
-    // Older balancers would strip the entry's path. Only its own balancer serves a folder.
-    if (own.strip_prefix == true && own.folder.empty()) {
-        return fail(
-            "per-path options cannot be used with strip-prefix, unless the site serves a folder; "
-            "set the option for the whole site");
-    }
     if (!entries.is_array()) entries = Json::array({entries});
     if (entries.size() > paths_max)
         return fail("at most " + std::to_string(paths_max) + " paths are allowed");
@@ -85,6 +86,13 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
     for (Json& entry : entries) {
         const Result<std::string> path = read_entry_path(entry, application);
         if (!path) return tl::unexpected(path.error());
+        // Older balancers would strip an inner path. Only its own balancer serves a folder.
+        if (own.strip_prefix == true && own.folder.empty() &&
+            find_own_path(application, *path) == nullptr) {
+            return fail(
+                "per-path options cannot be used with strip-prefix, unless the site serves a "
+                "folder; set the option for the whole site");
+        }
         const Result<Options> options = read_entry_options(entry, access);
         if (!options) return fail(*path + ": " + options.error().message);
         if (!by_path.emplace(*path, *options).second)
@@ -102,7 +110,10 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
                 add_bans(options, outer);
             }
         }
-        options.paths = {path};
+        const std::string* const own_path = find_own_path(application, path);
+        options.paths = {own_path != nullptr ? *own_path : path};
+        // Such a path is a site of its own, where a new guard does not end `satisfy`.
+        if (own_path != nullptr && !by_path.at(path).satisfy) options.satisfy = own.satisfy;
         inherit_folder_prefix(options, own);
         all.push_back(std::move(options));
         own_entries.emplace_back(by_path.at(path)).paths = {path};

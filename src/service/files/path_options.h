@@ -3,6 +3,7 @@
 //   "path-options": [{"path": "/admin", "allow": ["10.0.0.0/8"]}]
 //
 // A path has the options of its application, then those of the entries around it, then its own.
+// If an application has several `paths`, an entry may also name one of those.
 #pragma once
 
 #include <string_view>

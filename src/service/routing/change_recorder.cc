@@ -19,13 +19,23 @@ namespace {
 constexpr std::size_t absent_sites_max = 1000;
 constexpr std::size_t writer_chars_max = 16;
 
-Options value_in_file(const Application& application, const FileOption& place) {
-    const auto& [site, key] = place.option;
-    if (!place.is_inner) return only_option(key, *application.options);
+/// Returns the value in the path's own entry of `path-options`.
+Options value_in_entry(const Application& application, const SiteOption& option) {
     for (const Options& entry : *application.path_entries) {
-        if (entry.paths.front() == site.path) return only_option(key, entry);
+        if (entry.paths.front() == option.site.path) return only_option(option.key, entry);
     }
     return {};
+}
+
+Options value_in_file(const Application& application, const FileOption& place) {
+    const auto& [site, key] = place.option;
+    Options value = value_in_entry(application, place.option);
+    const Options outer = only_option(key, *application.options);
+    if (value == Options()) return place.is_inner ? value : outer;
+    // The value for one of the application's own paths replaces what a backend announces there.
+    if (is_at(application, application.listen_port, application.domains.front(), site.path))
+        add_bans(value, outer);
+    return value;
 }
 
 ValueDigests identity_of(const Application& application) {
@@ -46,7 +56,10 @@ void add_set_places(const Application& application, const SiteKey& site,
     };
     add(*application.options, site.path);
     for (const Options& entry : *application.path_entries) {
-        if (is_path_within(entry.paths.front(), site.path)) add(entry, entry.paths.front());
+        const std::string& path = entry.paths.front();
+        const bool is_other_site = path != site.path && is_at(application, application.listen_port,
+                                                              application.domains.front(), path);
+        if (is_path_within(path, site.path) && !is_other_site) add(entry, path);
     }
 }
 
@@ -60,6 +73,19 @@ bool needs_first_change(const OptionChange& change, const ValueDigests& before,
     if (!locked_out(change.key, before, after).empty()) return true;
     return has_guard(change.value()) && before != digests_of({}) &&
            (change.source == ChangeSource::Serve || after.entries.empty());
+}
+
+/// An edit of the whole application does not replace a value that another machine has set for one
+/// of its paths. Bans are an exception, because a path's bans include the application's.
+bool yields_to_path(OptionChange& edit, const OptionInForce* current,
+                    const std::optional<ValueDigests>& before, const OptionCommand& command) {
+    if (current == nullptr || edit.is_inner || !current->change.is_inner ||
+        current->change.owner() != edit.site() || before == digests_of(current->change.alone()) ||
+        (command.drops_guards && edit.is_unset()))
+        return false;
+    edit.is_inner = edit.key == option_key::deny && !edit.is_unset();
+    if (edit.is_inner) edit.within = current->change.within;
+    return !edit.is_inner;
 }
 
 void move_to_domain(OptionChange& change, const std::string& domain) {
@@ -114,12 +140,13 @@ FileValue file_value(const Application& application, const FileOption& place) {
 
 OptionChange change_from_file(const Application& application, const FileOption& place) {
     const SiteKey& site = place.option.site;
-    OptionChange change{place_of(application), place.option.key, place.is_inner};
+    OptionChange change{place_of(application), place.option.key,
+                        place.is_inner || value_in_entry(application, place.option) != Options()};
     move_to_domain(change, site.domain);
     Options value = value_in_file(application, place);
     if (!site.path.empty()) value.paths = {site.path};
     change.application.options = SharedOptions(std::move(value));
-    if (place.is_inner) {
+    if (change.is_inner) {
         change.within =
             site.path.substr(0, serving_path_length(application, change.application).value_or(0));
     }
@@ -292,6 +319,9 @@ void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
         previous_[place] = {before.value_or(digests_of({})), load.memory.at(place.option)};
         OptionChange change = change_from_file(application, place);
         change.source = source;
+        if (!is_set && paths_of(application).size() > 1 &&
+            yields_to_path(change, load.memory.find(place.option), before, command_))
+            continue;
         offer(load, std::move(change), before ? &*before : nullptr);
     }
 }

@@ -260,7 +260,7 @@ const RouteMatcher* receiver_of_change(const RouteIndex& index, const OptionChan
     const SiteKey site = change.site();
     for (const std::string_view path : paths_around(site.path)) {
         const RouteMatcher* const found = index.find({site.port, site.domain, std::string(path)});
-        if (found != nullptr || !change.is_inner) return found;
+        if (found != nullptr || change.owner() == site) return found;
     }
     return nullptr;
 }

@@ -96,6 +96,14 @@ class Option:
         if writes_file:
             self.files[machine] = value
 
+    def kept(self, machine: str, typed: Value) -> Value:
+        """Returns the value with the guard or the bans of the file that a script has omitted."""
+        own = self.files.get(machine, NOTHING)
+        if not self.is_guard or not own:
+            return typed
+        in_force = self.applied_to(own)
+        return typed | (own & in_force) if self.key == "deny" else typed or in_force
+
     def permitted(self, machine: str, typed: Value) -> Value:
         """Returns what `serve` writes into the file."""
         if self.latest is None or not self.is_guard:

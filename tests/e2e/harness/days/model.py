@@ -50,6 +50,17 @@ class Model:
         return {key for each in (site, site.application)
                 for key in self.files[backend].get(each, {}).keys() - self._removed[each]}
 
+    def in_force(self, backend: str) -> Files:
+        """The machine's files, without the keys that another machine may have removed."""
+        return {site: {key: options[key] for key in options.keys() - self._removed[site]}
+                for site, options in self.files[backend].items()}
+
+    def has_guarded_neighbor(self, site: Site) -> bool:
+        """Whether its domain may have a guard that a change of this site would bypass."""
+        return any(GUARDS & self.wanted[each].union(self.shared[each], *(
+            files.get(each, {}) for files in self.files.values()))
+            for each in SITES if each.domain == site.domain)
+
     def confirm_set(self, site: Site, key: str) -> None:
         self._removed[site].discard(key)
         for each in family(site):

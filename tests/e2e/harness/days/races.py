@@ -33,7 +33,8 @@ def race(world: World, dice: random.Random, machine: Machine, site: Site, key: s
     if dice.random() < 0.6:
         words = serve_words(machine, application, str(application), files[application],
                             str(NEW_PORT))
-        moved = rules.after_serve(files, application, files[application])
+        moved = rules.after_serve(files, application, files[application],
+                                  model.in_force(machine.name))
     else:
         words, moved = ["set", str(application), "port", str(NEW_PORT)], files
     model.shared[site].add(key)

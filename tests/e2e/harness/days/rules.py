@@ -5,6 +5,8 @@ from .sites import GUARDS, Files, Options, Site, family, keys_at, twin_of
 
 TWIN_KEYS = GUARDS | {"rate-limit"}
 """`set` also gives these keys to a site's twin."""
+RELAXING_KEYS = {"satisfy", "skip-auth-preflight"}
+"""They weaken other guards, so `set` may reject them."""
 LOGINS = {"basic-auth", "forward-auth"}
 WHOLE_SITE_KEYS = {"client-ca", "weight", "label", "health-check", "www", "redirects",
                    "application-host", "strip-prefix", "proxy-protocol", "tls-passthrough"}
@@ -28,10 +30,15 @@ def served_twin(files: Files, site: Site) -> Site | None:
     return twin if twin and twin.application in files else None
 
 
-def after_serve(files: Files, site: Site, options: Options) -> Files:
-    """`serve` replaces all options, including those of the site's paths."""
-    return {each: kept for each, kept in files.items()
-            if each not in family(site)} | {site: options}
+def after_serve(files: Files, site: Site, options: Options, in_force: Files) -> Files:
+    """`serve` replaces all options, including those of the site's paths. It keeps the access rules
+    of `in_force`, except for those that would relax a typed guard."""
+    keys = GUARDS if options.keys() & (LOGINS | {"allow"}) else GUARDS | RELAXING_KEYS
+    kept = {each: {key: value for key, value in in_force.get(each, {}).items() if key in keys}
+            for each in family(site)}
+    return ({each: others for each, others in files.items() if each not in kept}
+            | {each: rules for each, rules in kept.items() if rules}
+            | {site: kept[site] | options})
 
 
 def after_set(files: Files, site: Site, key: str, value: str, names_port: bool) -> Files:

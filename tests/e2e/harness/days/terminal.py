@@ -9,7 +9,7 @@ import subprocess
 import time
 from collections.abc import Callable, Set
 
-from ..fleet import PATIENCE, WELL, Balancer, Host, in_network
+from ..fleet import FAILED, PATIENCE, WELL, Balancer, Host, in_network
 from ..node import SCRIMPLB
 from ..process import Process
 from ..wait import wait_until
@@ -37,6 +37,10 @@ class Command:
     @property
     def output(self) -> str:
         return self._log.read_text(errors="replace")
+
+    @property
+    def needs_consent(self) -> bool:
+        return self.status == FAILED and "repeat the command with --drop-guards" in self.output
 
 
 class Terminal:
@@ -71,8 +75,10 @@ class Terminal:
         while not (self._has_ended(command) or until() or time.monotonic() > deadline):
             pass
 
-    def finish(self, command: Command, may_fail: bool, successes: Set[int] = {WELL}) -> bool:
-        """Waits for the command to end, and returns whether it succeeded."""
+    def finish(self, command: Command, may_fail: bool, successes: Set[int] = {WELL},
+               may_open: bool = False) -> bool:
+        """Waits for the command to end, and returns whether it succeeded. With `may_open`, it may
+        ask for --drop-guards."""
         try:
             wait_until(lambda: self._has_ended(command), 4 * PATIENCE, "the verb ends")
         finally:
@@ -82,13 +88,14 @@ class Terminal:
         command.status, command.has_used_its_time = status, time.monotonic() > command.deadline
         self.latest = command
         expect(status >= 0, "a signal has ended it")
-        expect(status in successes or may_fail, "it has failed without a cause")
+        expect(status in successes or may_fail or (may_open and command.needs_consent),
+               "it has failed without a cause")
         return status in successes
 
     def run(self, host: Host, words: list[str], may_fail: bool,
-            successes: Set[int] = {WELL}) -> bool:
+            successes: Set[int] = {WELL}, may_open: bool = False) -> bool:
         """Runs a command that is meant to succeed, and counts its outcome."""
         command = self.start(host, words, SHORT_TIMEOUT if may_fail else PATIENCE)
-        has_succeeded = self.finish(command, may_fail, successes)
+        has_succeeded = self.finish(command, may_fail, successes, may_open)
         self.outcomes["succeeded" if has_succeeded else "failed"] += 1
         return has_succeeded

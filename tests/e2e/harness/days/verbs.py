@@ -5,12 +5,10 @@ from . import rules
 from .checks import Checks, expect
 from .machines import Machine
 from .model import Model
+from .rules import RELAXING_KEYS
 from .sites import APP, APPLICATIONS, GUARDS, SITES, STATIC, Files, Options, Site, family
 from .spelling import Spelling
 from .terminal import SHORT_TIMEOUT, Command, Terminal
-
-RELAXING_KEYS = {"satisfy", "skip-auth-preflight"}
-"""They weaken other guards, so `set` may reject them."""
 
 
 def serve_words(machine: Machine, site: Site, typed: str, options: Options,
@@ -48,17 +46,20 @@ class Verbs:
     def serve(self, machine: Machine, site: Site, typed: Spelling, options: Options,
               *flags: str) -> bool:
         files = self._model.files[machine.name]
-        dropped = files.get(site, {}).keys() - options.keys()
         drops_guards = "--drop-guards" in flags
+        served = rules.after_serve(files, site, options,
+                                   {} if drops_guards else self._model.in_force(machine.name))
+        dropped = files.get(site, {}).keys() - served[site].keys()
         is_rival = self._is_shared(machine, site) and any("--name" in flag for flag in flags)
         # `serve` requests the folder's URL, which a closed index.html closes too.
         may_fail = drops_guards or is_rival or any(
             each.is_index and self._model.may_be_closed(machine.name, each)
             for each in family(site))
         self._model.note_edit(machine.name, site, options)
-        if not self._change(machine, site, rules.after_serve(files, site, options),
+        if not self._change(machine, site, served,
                             [*serve_words(machine, site, typed.text, options), *flags], may_fail):
-            return False
+            return self._terminal.latest.needs_consent and self.serve(
+                machine, site, typed, options, *flags, "--drop-guards")
         is_alone = not self._is_shared(machine, site)
         # A guard that `set` has added stays, unless the command says otherwise.
         opened = dropped - self._model.typed[site] if is_alone else set()
@@ -110,11 +111,12 @@ class Verbs:
         self._checks.is_served(machine.name, site, {key} - inherited, None)
         return True
 
-    def unserve(self, machine: Machine, site: Site, typed: Spelling) -> bool:
+    def unserve(self, machine: Machine, site: Site, typed: Spelling, *flags: str) -> bool:
         before = self._model.files[machine.name]
         files = rules.after_unserve(before, site, typed.names_port)
-        if not self._change(machine, site, files, ["unserve", typed.text], may_fail=False):
-            return False
+        if not self._change(machine, site, files, ["unserve", typed.text, *flags], may_fail=False):
+            return self._terminal.latest.needs_consent and self.unserve(
+                machine, site, typed, "--drop-guards")
         for each in APPLICATIONS:
             if each == site or (each in before and each not in files):
                 self._checks.is_withdrawn(machine.name, each)
@@ -154,6 +156,8 @@ class Verbs:
         self.expect_no_change(machine, [*words, "--dry-run"])
         dry_run = self._terminal.latest
         stored = {each: machine.file(each) for each in APPLICATIONS}
+        may_open = (words[0] in ("serve", "unserve") and "--drop-guards" not in words
+                    and model.has_guarded_neighbor(site))
         model.ask(machine.name, files, site)
         # Status 3 says that another balancer cannot read the folder.
         is_local = site.is_folder and not self._is_shared(machine, site)
@@ -161,9 +165,12 @@ class Verbs:
         typed = files.get(site, {}).keys() & GUARDS
         is_relaxed = words[0] == "serve" and typed and model.shared[site] & (typed | RELAXING_KEYS)
         has_succeeded = self._terminal.run(machine.host, words, may_fail or model.is_hindered(site),
-                                           {WELL, DEGRADED} if is_local or is_relaxed else {WELL})
+                                           {WELL, DEGRADED} if is_local or is_relaxed else {WELL},
+                                           may_open)
         self._compare(dry_run, self._terminal.latest)
         changed = {each for each in APPLICATIONS if machine.file(each) != stored[each]}
+        expect(not (changed and self._terminal.latest.needs_consent),
+               "it has changed a file without consent")
         meant = {each.application for each in SITES
                  if each in (site, follower) or before.get(each) != files.get(each)}
         # The application at the root receives `paths` when a folder joins its domain.

@@ -1,0 +1,19 @@
+// Carries the guards of a site's previous file over to the file that `serve` writes in a script.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "plan/sites/facts.h"
+
+namespace scrimp::plan {
+
+/// Gives `file` the guards and bans of `previous` that it omits, with their values in force.
+/// Returns them as "allow of shop.example/admin". If the guards cannot be combined with the new
+/// options, the file is left as it is, and the command's review reports them as dropped.
+[[nodiscard]] std::vector<std::string> keep_guards(ApplicationFile& file,
+                                                   const LocalApplication& previous,
+                                                   const std::string& domain,
+                                                   const MachineFacts& facts);
+
+}  // namespace scrimp::plan
