@@ -52,6 +52,7 @@ plan::ApplyPlan apply_plan_for(const SiteCommand& site, bool switches_target,
                               plan::adds_guards(before, after) || (revokes && !switches_target)});
         if (change.file.exists()) continue;
         const service::Application& added = change.after.front();
+        if (is_served_before(site.changes, service::SiteKey::first_of(added))) continue;
         plan.files.back().new_site =
             service::site_text(added, site.domain, paths_of(added).front());
     }
