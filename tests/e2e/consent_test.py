@@ -113,12 +113,12 @@ class Entries(ConsentCase):
         self.rejected("set", WEB, "deny", OFFICE, "--add", VISITOR, status=USAGE)
 
     def test_a_setting_of_the_node(self):
-        self.type("set", "trusted-proxies", "192.0.2.0/24")
-        self.type("set", "trusted-proxies", "--add", "198.51.100.7")
-        self.type("set", "trusted-proxies", "--remove", "192.0.2.0/24")
-        self.rejected("set", "trusted-proxies", "--remove", "198.51.100.7")
+        self.type("set", "device-networks", "192.0.2.0/24")
+        self.type("set", "device-networks", "--add", "198.51.100.7")
+        self.type("set", "device-networks", "--remove", "192.0.2.0/24")
+        self.rejected("set", "device-networks", "--remove", "198.51.100.7")
         stored = json.loads(pathlib.Path(self.lb.node.config_path).read_text())
-        self.assertEqual(stored["load-balancer-config"]["trusted-proxies"], ["198.51.100.7/32"])
+        self.assertEqual(stored["load-balancer-config"]["device-networks"], ["198.51.100.7/32"])
 
 
 class Paths(ConsentCase):
@@ -147,7 +147,7 @@ class Paths(ConsentCase):
         self.type("serve", f"{WEB}/v1", "8080", "--basic-auth", user("old"))
         self.assertEqual(self.by_path(), [200, 401, 403])
         self.type("unserve", f"{WEB}/api")
-        self.assertIsNone(self.lb.get(path="/api").backend)
+        self.assertFalse(self.lb.get(path="/api").backend)
         self.assertEqual(self.by_path()[1:], [401, 403])
         self.assertEqual(self.by_source("/files"), [200, 403])
 

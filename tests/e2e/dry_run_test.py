@@ -38,7 +38,7 @@ class DryRun(Planning):
         self.both(lb, "set", WEB, "port", "8082", "--force", SOON, cause="nothing listens")
         # The guard responds to the test request, so the command does not see the error.
         self.both(lb, "serve", OTHER, "8081", "--basic-auth", USER, status=WELL)
-        self.both(lb, "serve", OTHER, "8081", SOON, cause="status 500")
+        self.both(lb, "serve", OTHER, "8081", "--drop-guards", SOON, cause="status 500")
         self.both(lb, "serve", "new.scrimp.test", "8082", SOON, cause="nothing listens")
         self.both(lb, "serve", "new.scrimp.test", "8082", "--allow-pending", SOON,
                   status=UNCONFIRMED)
@@ -67,7 +67,7 @@ class DryRun(Planning):
         earlier = socket_client.ask(self.lb.node, "/v1/status").json["rollout"]["generation"]
         self.both(b1, "set", WEB, "body-limit", "1m", status=WELL)
         self.lb.must("config", "rollback", earlier)
-        for words in (("set", WEB, "basic-auth", USER), ("serve", OTHER, "8080"),
+        for words in (("set", WEB, "basic-auth", USER), ("serve", OTHER, "8080", "--drop-guards"),
                       ("unserve", OTHER), ("set", "log-level", "info")):
             self.both(b1, *words, cause="pinned")
         self.lb.must("config", "unpin")

@@ -388,7 +388,7 @@ class OwnSitesOfNginx(OneMachine):
         file = self.add_blog(balancer)
         balancer.node.kill()
         balancer.start()
-        self.type(balancer, "serve", OTHER, "8080")
+        self.type(balancer, "serve", OTHER, "8080", "--drop-guards")
         self.assertEqual(balancer.get().status, 403)
         self.assertIn(f"Scrimp LB and in {file}", self.type(balancer, "doctor", status=FAILED))
         self.type(balancer, "unserve", WEB)

@@ -158,7 +158,7 @@ class Openings(FleetCase):
         b2 = self.machine("b2")
         self.type(self.b1, "serve", WEB, "8080", "--paths", "/")
         self.type(b2, "serve", WEB, "8080", "--paths", "/", "--allow", OFFICE)
-        self.type(b2, "serve", ADMIN, "8080", "--basic-auth", USER)
+        self.type(b2, "serve", ADMIN, "8080", "--basic-auth", USER, "--drop-guards")
         b2.stop()
         self.lb.wait_answer(503, path="/admin")
         state, = pathlib.Path(self.lb.config["state-dir"]).glob("*.members.json")

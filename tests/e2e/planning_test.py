@@ -102,7 +102,8 @@ class OneBalancer(Planning):
 
     def test_the_manual_shows_the_real_output(self):
         self.scrimplb(self.lb, "serve", WEB, "8080")
-        command = command_of("access-control.md", "scrimplb set shop.example.com/admin basic-auth")
+        command = command_of("access-control.md",
+                             "scrimplb set shop.example.com/admin basic-auth admin")
         shown = re.search("^access .*", section_of("access-control.md", "Basic auth"), re.M)[0]
         words = command.replace("shop.example.com", WEB).split()[1:] + ["--dry-run"]
         self.assertIn(" ".join(shown.replace("shop.example.com", WEB).split()),
@@ -242,7 +243,7 @@ class TwoBalancers(Planning):
         self.scrimplb(first, "serve", WEB, folder, status=UNCONFIRMED)
         self.scrimplb(second, "serve", WEB, folder, "--path-options",
                       f'[{{"path": "/index.html", "allow": "{OFFICE}"}}]')
-        self.scrimplb(second, "unserve", WEB)
+        self.scrimplb(second, "unserve", WEB, "--drop-guards")
         output = self.scrimplb(second, "serve", WEB, folder, "--timeout", "5s", status=FAILED)
         fix = re.search(r"`scrimplb (release \S+)` on (lb\d)", output)
         self.assertIsNotNone(fix, output)

@@ -301,6 +301,8 @@ class WrongTurns(SetupCase):
         file.write_text(edited)
         self.assertIn("answers 403", self.type(machine, SERVE))
         difference = self.type(machine, f"{SERVE} --no-hsts", status=1)
+        self.assertFalse(re.search(r'(?m)^-.*"deny"', difference), difference)
+        difference = self.type(machine, f"{SERVE} --no-hsts --drop-guards", status=1)
         self.assertTrue(re.search(r'(?m)^-.*"deny"', difference), difference)
         self.assertNotIn("a-secret-value", difference)
         self.assertEqual(file.read_text(), edited)

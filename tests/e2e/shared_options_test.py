@@ -86,7 +86,9 @@ class Changes(SharedCase):
         self.assertEqual(self.lb.get(WEB, "/admin", headers=login("old")).status, 200)
         b4 = self.join("b4", "--all-backends")
         self.assertNotIn("on b4 at", self.scrimplb(b4, "set", WEB))
-        self.scrimplb(b3, "serve", WEB, "8080", "--all-backends", "--allow", OFFICE)
+        serve = ("serve", WEB, "8080", "--all-backends", "--allow", OFFICE)
+        self.assertIn("keeps basic-auth", self.scrimplb(b3, *serve))
+        self.scrimplb(b3, *serve, "--drop-guards")
         self.assertEqual([self.lb.get(source=each).status for each in (OFFICE, VISITOR)],
                          [200, 403])
         self.assertNotIn("option-conflict", self.lb.codes())

@@ -146,7 +146,7 @@ class SiteFiles(Planning):
         self.scrimplb(b1, "set", f"{WEB}/api", "allow", OFFICE)
         self.assertNotIn("/api has", self.scrimplb(self.lb, "set", WEB, "allow", OFFICE))
         self.assertIn(f"{OTHER}/api reaches the same application",
-                      self.scrimplb(self.lb, "serve", OTHER, f"{b1.address}:8080"))
+                      self.scrimplb(self.lb, "serve", OTHER, f"{b1.address}:8080", status=FAILED))
 
     def test_an_authentication_service_moves_only_to_a_port_that_rejects_strangers(self):
         with in_network(self.lb.network):

@@ -68,7 +68,7 @@ class Exports(FolderCase):
         public = data_files("about") + data_files("b/deep") + ["_next/static/a.js"]
         folder = self.build("index.html", *secret, *public)
         for domain, prefix in SITES:
-            self.change("serve", site := domain + prefix, folder)
+            self.change("serve", site := domain + prefix, folder, "--drop-guards")
             self.change("set", f"{site}/a", "allow", OFFICE)
             self.change("set", f"{site}/b.html", "allow", OFFICE)
             self.change("set", f"{site}/_next", "response-headers", f"Cache-Control={YEAR}")
