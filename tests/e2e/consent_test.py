@@ -122,8 +122,8 @@ class Entries(ConsentCase):
 
 
 class Paths(ConsentCase):
-    def serve_paths(self, host):
-        self.scrimplb(host, "serve", WEB, "8080", *(f"--paths={each}" for each in PATHS))
+    def serve_paths(self, host, *flags):
+        self.scrimplb(host, "serve", WEB, "8080", *(f"--paths={each}" for each in PATHS), *flags)
 
     def by_path(self):
         return [self.lb.get(path=each).status for each in PATHS]
@@ -140,6 +140,15 @@ class Paths(ConsentCase):
         self.assertEqual(self.by_path(), [200, 401, 403])
         self.scrimplb(b2, "unset", f"{WEB}/files", "allow")
         self.assertEqual(self.by_path(), [200, 401, 200])
+
+    def test_unset_takes_a_guard_of_all_paths_from_only_one(self):
+        b1, b2 = self.backend_named("b1"), self.backend_named("b2")
+        for host in (b1, b2):
+            self.serve_paths(host, "--allow", OFFICE)
+        self.scrimplb(b1, "unset", f"{WEB}/files", "allow")
+        self.assertEqual(self.by_path(), [403, 403, 200])
+        self.scrimplb(b2, "unset", f"{WEB}/api", "allow")
+        self.assertEqual(self.by_path(), [200, 403, 200])
 
     def test_serve_and_unserve_leave_the_other_paths(self):
         self.serve_paths(self.lb)

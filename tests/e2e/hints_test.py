@@ -70,7 +70,8 @@ class Followed(OneMachine):
         self.follow(f"redirect old.scrimp.test {WEB}")
         self.assertEqual(self.lb.get("old.scrimp.test").status // 100, 3)
         # The application runs on the balancer, so the proxy cannot listen on the same port.
-        preview = self.follow(f"serve game.scrimp.test {port} --tcp --dry-run", status=FAILED)
+        preview = self.follow(f"serve game.scrimp.test {port} --tcp --dry-run --drop-guards",
+                              status=FAILED)
         self.assertIn(f"tcp://game.scrimp.test:{port}", preview)
         self.assertIn(f"TCP port {port} is already in use", preview)
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "plan/sites/list_edit.h"
+#include "plan/sites/path_inheritance.h"
 #include "service/routing/places.h"
 
 namespace scrimp::plan {
@@ -40,6 +41,29 @@ void fit_to_paths(ApplicationEntry& entry, const std::vector<std::string>& paths
                   adds ? with_entries(key, value_of(entry.values, key), value) : value);
     }
     entry.paths.erase(only);
+}
+
+std::vector<std::string> move_to_other_paths(ApplicationEntry& entry,
+                                             const service::Application& application,
+                                             std::string_view path, const std::string& key) {
+    const Json shared = value_of(entry.values, key);
+    if (!is_one_of_paths(application, path) || shared.is_null() ||
+        !own_value(entry, path, key).is_null())
+        return {};
+    std::vector<std::string> others;
+    for (const std::string& each : paths_without(application, path)) {
+        const std::string_view other = service::without_slash(each);
+        if (service::is_path_within(path, other)) return {};
+        if (!service::is_path_within(other, path)) others.emplace_back(other);
+    }
+    if (others.empty()) return {};
+    for (const std::string& other : others) {
+        const Json value = effective_value(entry, other, key);
+        entry.set(other, key,
+                  key == service::option_key::deny ? with_entries(key, shared, value) : value);
+    }
+    set_value(entry.values, key, nullptr);
+    return others;
 }
 
 ApplicationFile without_path(ApplicationFile file, const service::Application& application,

@@ -22,6 +22,13 @@ namespace scrimp::plan {
 /// become the application's. An empty list stands for the whole domain.
 void fit_to_paths(ApplicationEntry& entry, const std::vector<std::string>& paths);
 
+/// If `path` is one of several paths and only inherits `key` from the application, moves that value
+/// to the other paths, and returns those. A path within another one keeps inheriting from it.
+[[nodiscard]] std::vector<std::string> move_to_other_paths(ApplicationEntry& entry,
+                                                           const service::Application& application,
+                                                           std::string_view path,
+                                                           const std::string& key);
+
 /// Returns the file after its applications have stopped serving one of their several paths.
 [[nodiscard]] ApplicationFile without_path(ApplicationFile file,
                                            const service::Application& application,

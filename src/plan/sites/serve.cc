@@ -99,6 +99,15 @@ class ServePlanner {
                 "commas",
                 previous.name.text(), path));
         }
+        const auto* const port =
+            request_.target ? std::get_if<PortTarget>(&*request_.target) : nullptr;
+        if (equal_but_for_case(name_, previous.name.text()) && port != nullptr &&
+            port->port == previous.application_port) {
+            return fail(fmt::format(
+                "the application '{0}' already serves {1}{2} from that port, among other paths. To "
+                "change an option of this path, run `scrimplb set {1}{2} KEY VALUE`",
+                name_, first_domain(), path));
+        }
         const Result<ApplicationFile>& file = machine_.files.at(replaced_->path).contents;
         if (!file) return tl::unexpected(file.error());
         plan_.edits.push_back(

@@ -267,7 +267,8 @@ class SetPlanner {
             const auto own = std::ranges::find(entry.paths, each.path, &PathEntry::path);
             const bool is_affected =
                 service::is_path_within(selection_.path, each.path) || is_header_key(latest.key) ||
-                (!selection_.is_inner && is_one_of_paths(local.application, each.path)) ||
+                ((!selection_.is_inner || value_of(typed, latest.key).is_null()) &&
+                 is_one_of_paths(local.application, each.path)) ||
                 (own != entry.paths.end() && own->values.contains(latest.key));
             if ((moves || (typed.contains(latest.key) && is_affected)) && !needs_file &&
                 each.in_force->conflicting.empty())
@@ -285,7 +286,9 @@ class SetPlanner {
         for (const auto& [path, found] :
              changes_of(local.application, selection_.domain, facts_.changes)) {
             const std::string& key = found->change.key;
-            if (path == selection_.path || !effective_value(stored, path, key).is_null()) continue;
+            if (path == selection_.path || !effective_value(stored, path, key).is_null() ||
+                divided_keys_.contains(key))
+                continue;
             // A twin may have the selected path as a site of its own.
             if (path.empty() && service::is_at(local.application, local.application.listen_port,
                                                local.application.domains.front(), selection_.path))
@@ -310,11 +313,22 @@ class SetPlanner {
         if (request_.target) move_to_target(**entry, local.application, *request_.target);
         for (const auto& [key, value] : request_.options) {
             if (!changes_path_) continue;
+            if (value.is_null() && selection_.is_inner) divide_value(local, **entry, key);
             if (Result<void> set = set_at(local, **entry, selection_, key, value); !set) return set;
             if (request_.edit && key == service::option_key::paths)
                 fit_to_paths(**entry, value.get<std::vector<std::string>>());
         }
         return revoke_within(local, selection_, false);
+    }
+
+    /// One of several paths can only lose the application's value if the others have their own.
+    void divide_value(const LocalApplication& local, ApplicationEntry& entry,
+                      const std::string& key) {
+        for (const std::string& path :
+             move_to_other_paths(entry, local.application, selection_.path, key)) {
+            plan_.assignments.push_back({&local, path, key});
+            divided_keys_.insert(key);
+        }
     }
 
     Result<void> set_at(const LocalApplication& local, ApplicationEntry& entry,
@@ -491,6 +505,7 @@ class SetPlanner {
     Selection selection_;
     SetPlan plan_;
     std::set<const LocalApplication*> changed_;
+    std::set<std::string> divided_keys_;  ///< The keys that divide_value() has moved.
     bool changes_path_ = true;  ///< False if an edit leaves a path with the list that it inherits.
 };
 

@@ -218,7 +218,11 @@ TEST(SetPlanner, changes_only_the_typed_one_of_several_paths) {
         {open, "app", set_office, {{"a", whole}}},
         {open, "a.x/admin", "81", {{"error", "scrimplb serve a.x/admin 81"}}},
         {open, "a.x/admin", "{'weight':5}", {{"error", "scrimplb set app weight VALUE"}}},
-        {guarded, "a.x/admin", "{'allow':null}", {{"error", "inherits allow"}}},
+        {guarded, "a.x/api", "{'allow':null}", {{"a", with(paths + admin_with(office))}}},
+        {{{"a", with(std::string("'paths':['/','/admin'],") + office)}},
+         "a.x/admin",
+         "{'allow':null}",
+         {{"error", "inherits allow"}}},
     });
 }
 
