@@ -170,7 +170,7 @@ class Openings(FleetCase):
             state.write_text(damaged := damage(state.read_text()))
             self.lb.start()
             self.wait_together()
-            self.type(self.b1, "serve", f"new{number}.scrimp.test", "8080")
+            self.type(self.b1, "serve", f"new{number}.scrimp.test", "8080", "--drop-guards")
             self.assert_stranger_gets(403, 503)
             self.assertEqual(self.lb.get(source=OFFICE).status, 200)
             self.assertIn(f"remove {kept}", self.lb.must("status", status=DEGRADED))
