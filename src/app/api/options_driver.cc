@@ -19,6 +19,7 @@ OptionsDriver::OptionsDriver(Parts parts, std::span<const service::FileValue> kn
                 fmt::format("{:x}", runtime::kernel_seed()), known),
       files_(parts_.live.config().applications) {
     parts_.records.set_changes_listener([this] {
+        update_container_guards();
         parts_.store();
         announce_changes();
     });
@@ -27,15 +28,23 @@ OptionsDriver::OptionsDriver(Parts parts, std::span<const service::FileValue> kn
         if (!parsed) return reply->send(admin::problem(400, parsed.error().message));
         handle_request(*parsed, reply);
     });
+    parts_.router.get("/v1/container-guards", [this](const admin::Request&) -> admin::Response {
+        if (!containers_.guards)
+            return admin::problem(409, "this node cannot read its containers' guards");
+        return {.body = service::render_stored_guards(container_guards_.stored())};
+    });
     parts_.records.set_applications(files_);
+    read_containers();
     record();
 }
 
 void OptionsDriver::handle_files() {
-    if (files_ == parts_.live.config().applications) return;
+    const Config& config = parts_.live.config();
+    if (files_ == config.applications && containers_ == config.containers) return;
     if (!before_edits_) before_edits_ = effective_applications(files_, parts_.records.changes());
-    files_ = parts_.live.config().applications;
+    files_ = config.applications;
     parts_.records.set_applications(files_);
+    read_containers();
     record();
     parts_.store();
 }
@@ -46,9 +55,30 @@ void OptionsDriver::announce_changes() {
     if (std::exchange(announced_hash_, hash) != hash) parts_.announce();
 }
 
+void OptionsDriver::read_containers() {
+    const ContainerReport before = std::exchange(containers_, parts_.live.config().containers);
+    if (containers_.guards == before.guards) return;
+    if (const auto stored = service::parse_stored_guards(containers_.guards.value_or("")))
+        parts_.records.add_changes(container_guards_.restore(*stored));
+}
+
 void OptionsDriver::record() {
+    std::set<std::string> names;
+    for (const ContainerStatus& each : containers_.containers)
+        names.insert(each.applications.begin(), each.applications.end());
     parts_.records.add_changes(
-        recorder_.record(runtime::unix_seconds(), files_, parts_.records.changes()));
+        recorder_.record(runtime::unix_seconds(), files_, parts_.records.changes(), names));
+    update_container_guards();
+}
+
+void OptionsDriver::update_container_guards() {
+    if (containers_.containers.empty() && container_guards_.stored().empty()) return;
+    std::vector<service::ListedContainer> listed;
+    listed.reserve(containers_.containers.size());
+    for (const ContainerStatus& each : containers_.containers)
+        listed.push_back({each.service, {each.applications.begin(), each.applications.end()}});
+    parts_.records.add_changes(container_guards_.update(runtime::unix_seconds(), files_, listed,
+                                                        parts_.records.changes(), recorder_));
 }
 
 void OptionsDriver::handle_request(const plan::OptionsRequest& request,
@@ -72,10 +102,14 @@ void OptionsDriver::handle_request(const plan::OptionsRequest& request,
             "this node cannot store changes for further options. Edit the site's files instead, or "
             "remove sites that are no longer served with `scrimplb release`"));
     }
-    if (request.action == Begin) recorder_.begin_command(command);
+    if (request.action == Begin) {
+        recorder_.begin_command(command);
+        container_guards_.begin_command();
+    }
     if (request.action == Undo) recorder_.undo_command();
     if (request.action == Leave) {
         recorder_.forget_removed();
+        container_guards_.forget_removed();
         parts_.records.add_changes(changes.clearings([&](const service::OptionChange& each) {
             return std::ranges::count(request.ended, each.site()) > 0;
         }));

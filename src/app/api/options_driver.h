@@ -1,4 +1,5 @@
-// Runs service::ChangeRecorder for this node's files, and serves POST /v1/options.
+// Runs service::ChangeRecorder and service::ContainerGuards for this node's files, and serves
+// POST /v1/options and GET /v1/container-guards.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +13,7 @@
 #include "app/api/router.h"
 #include "app/config/reload.h"
 #include "plan/sites/shared_options.h"
+#include "service/routing/container_guards.h"
 
 namespace scrimp::app {
 
@@ -36,14 +38,18 @@ class OptionsDriver {
     [[nodiscard]] std::vector<std::string> take_access_changes();
 
   private:
+    void read_containers();
     void record();
+    void update_container_guards();
     void announce_changes();
     void handle_request(const plan::OptionsRequest& request,
                         const std::shared_ptr<runtime::HttpReply>& reply);
 
     Parts parts_;
     service::ChangeRecorder recorder_;
+    service::ContainerGuards container_guards_;
     std::vector<service::Application> files_;
+    ContainerReport containers_;
     std::optional<std::vector<service::Application>> before_edits_;
     std::optional<std::uint64_t> announced_hash_;
 };

@@ -23,6 +23,7 @@
 #include "service/application/application.h"
 #include "service/application/options_json.h"
 #include "service/input/domain.h"
+#include "service/routing/container_guards.h"
 #include "service/routing/openings.h"
 #include "text/json.h"
 #include "text/json_fields.h"
@@ -62,6 +63,10 @@ bool allows_more(const service::Application& application, const service::Applica
     };
     return !service::weaker_rules(*application.options, *other.options).empty() ||
            !service::weaker_guards(table_of(other), table_of(application)).found.empty();
+}
+
+bool is_guards_path(const std::string& path) {
+    return path.substr(path.rfind('/') + 1) == container_guards_file;
 }
 
 void warn_of_surprises(GatheredApplications& gathered) {
@@ -144,10 +149,18 @@ void ApplicationFiles::set_files(const std::vector<TextFile>& files) {
     files_ = std::move(present);
 }
 
+bool ApplicationFiles::is_served(const File& file) const {
+    const auto hides_guards = [](const File& each) {
+        return !each.applications && is_guards_path(each.path);
+    };
+    return file.applications &&
+           (file.containers.containers.empty() || std::ranges::none_of(files_, hides_guards));
+}
+
 std::map<std::string, ApplicationFiles::Claim> ApplicationFiles::claims() const {
     std::map<std::string, std::vector<Claim>> definitions;
     const auto add = [&](const File& file) {
-        if (!file.applications) return;
+        if (!is_served(file)) return;
         for (const service::Application& application : *file.applications) {
             const std::string instance = application_key(application);
             std::vector<Claim>& all = definitions[instance];
@@ -194,7 +207,9 @@ GatheredApplications ApplicationFiles::gather() {
     std::map<std::string, std::string> holders;
     std::set<std::string> refused;
     const auto take = [&](const File& file) {
-        if (!file.applications) return;
+        if (is_guards_path(file.path))
+            gathered.containers.guards = file.applications ? file.containers.guards : std::nullopt;
+        if (!is_served(file)) return;
         std::ranges::copy(file.containers.containers,
                           std::back_inserter(gathered.containers.containers));
         std::ranges::copy(file.containers.faults, std::back_inserter(gathered.containers.faults));
@@ -284,6 +299,7 @@ ApplicationList read_containers(ContainerFile file) {
             read_application_list(entry.applications, entry.name, "", mistakes);
         if (mistakes.count() > 0) entry.refusal = mistakes.lines().front();
         ContainerStatus status{entry.name, entry.refusal, {}};
+        status.service = entry.service.empty() ? entry.name : entry.service;
         if (has_running_container(entry, list)) status.published = std::move(entry.published);
         if (entry.refusal.empty()) {
             status.why = service::words_of_reason(entry.condition.reason);
@@ -317,6 +333,16 @@ ApplicationList read_containers(ContainerFile file) {
 ApplicationList read_contents(Json& json, const std::string& path, Mistakes& mistakes) {
     if (is_container_file(json)) return read_containers(confirmed_containers(json, path));
     return without_containers(service::read_applications(json, path, mistakes, file_access()));
+}
+
+ApplicationList read_guards_file(const TextFile& file, Mistakes& mistakes) {
+    const auto parsed = file.text.and_then(service::parse_stored_guards);
+    if (parsed) return {.containers = {.guards = *file.text}};
+    mistakes.add(file.path, "",
+                 "the containers' guards cannot be read (" + parsed.error().message +
+                     "), and no container is served without them. Restore this file from a backup, "
+                     "or delete it and check each container's site with `scrimplb set SITE`");
+    return {};
 }
 
 /// Null after a mistake.
@@ -363,12 +389,18 @@ ApplicationList read_application_list(Json& list, const std::string& file, const
 }
 
 ApplicationList read_application_file(const TextFile& file, Mistakes& mistakes) {
+    if (is_guards_path(file.path)) return read_guards_file(file, mistakes);
     Json json = parse_application_file(file, mistakes);
     return mistakes.count() == 0 ? read_contents(json, file.path, mistakes) : ApplicationList();
 }
 
 Result<CheckedFile> check_application_file(const TextFile& file) {
     Mistakes mistakes;
+    if (is_guards_path(file.path)) {
+        (void)read_guards_file(file, mistakes);
+        if (mistakes.count() > 0) return tl::unexpected(mistakes.error());
+        return CheckedFile{.canonical = *file.text, .is_canonical = true};
+    }
     const Json typed = parse_application_file(file, mistakes);
     Json json = typed;
     if (mistakes.count() == 0) (void)read_contents(json, file.path, mistakes);

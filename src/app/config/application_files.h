@@ -87,6 +87,8 @@ class ApplicationFiles {
     };
 
     static void read(File& file, const TextFile& text);
+    /// Returns false if the file was never valid, or if the guards of its containers are not known.
+    [[nodiscard]] bool is_served(const File& file) const;
     void report_mistakes(GatheredApplications& gathered);
     [[nodiscard]] std::map<std::string, Claim> claims() const;
 

@@ -44,6 +44,21 @@ class Files : public testing::Test {
     ApplicationFiles files_;
 };
 
+TEST_F(Files, serve_no_container_whose_guards_are_not_known) {
+    const TextFile site{"d/a.json", object("one")};
+    const TextFile containers{
+        "d/containers.json",
+        R"({"containers":[{"name":"wiki","applications":[)" + object("wiki") + "]}]}"};
+    const TextFile damaged{"d/containers.guards", "{"};
+    const TextFile intact{damaged.path, R"({"version":1,"guards":[]})"};
+    const GatheredApplications gathered = see({site, damaged, containers});
+    EXPECT_EQ(in_force(gathered), Lines{"one 8080"});
+    EXPECT_FALSE(gathered.containers.guards);
+    EXPECT_EQ(gathered.mistakes.size(), 1U);
+    EXPECT_EQ(in_force(see({site, intact, containers})).size(), 2U);
+    EXPECT_EQ(see({site, damaged, containers}).containers.guards, *intact.text);
+}
+
 TEST_F(Files, hold_one_application_or_a_list_or_an_object_with_a_list) {
     const auto gathered = see({{"a.json", object("one")},
                                {"b.json", "[" + object("two") + "," + object("three") + "]"},

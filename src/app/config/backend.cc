@@ -131,7 +131,7 @@ FileUse use_of(const std::string& file) {
         return std::ranges::any_of(endings, [&](auto each) { return name.ends_with(each); });
     };
     if (name.starts_with('.')) return FileUse::Ignored;
-    if (ends_in_any({".json", ".jsonc"})) return FileUse::Read;
+    if (ends_in_any({".json", ".jsonc"}) || file == container_guards_file) return FileUse::Read;
     return ends_in_any({".json.txt", ".jsonc.txt", ".json5", ".yaml", ".yml", ".toml"})
                ? FileUse::Misnamed
                : FileUse::Ignored;

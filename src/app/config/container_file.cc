@@ -104,6 +104,10 @@ Result<void> write_container_file(const std::string& path, const ContainerFile& 
     }
     const std::string text = contents.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
     if (!is_forced && runtime::read_file(path, text.size()).value_or("") == text) return {};
+    return write_for_node(path, text);
+}
+
+Result<void> write_for_node(const std::string& path, const std::string& text) {
     const auto daemon = geteuid() == 0 ? runtime::user_named(packaged::user) : std::nullopt;
     return runtime::replace_file(
         path, text, {.mode = 0640, .group = daemon ? std::optional(daemon->group) : std::nullopt});

@@ -14,6 +14,8 @@
 namespace scrimp::app {
 
 inline constexpr const char* usual_container_file = "containers.json";
+/// Has the guards that commands have given to containers (service/routing/container_guards.h).
+inline constexpr const char* container_guards_file = "containers.guards";
 
 /// A host port that leads to the container port of an application.
 struct PublishedApplication {
@@ -70,6 +72,9 @@ void withdraw_unconfirmed(ContainerFile& file);
 [[nodiscard]] Result<void> write_container_file(const std::string& path, const ContainerFile& file,
                                                 bool is_forced = false);
 
+/// Replaces a file that only its owner and the daemon may read.
+[[nodiscard]] Result<void> write_for_node(const std::string& path, const std::string& text);
+
 /// What a node shows of a container.
 struct ContainerStatus {
     std::string name;
@@ -77,11 +82,15 @@ struct ContainerStatus {
     std::vector<std::string> applications;
     std::vector<PublishedApplication> published{};  ///< Empty unless the container is running.
     bool is_unhealthy = false;  ///< The container is running, but fails its health check.
+    std::string service{};      ///< See ContainerEntry::service.
     friend bool operator==(const ContainerStatus&, const ContainerStatus&) = default;
 };
 struct ContainerReport {
     std::vector<ContainerStatus> containers{};
     std::vector<std::string> faults{};  ///< Sentences.
+    /// The last valid text of container_guards_file, which is empty if there is no such file. It is
+    /// unset if the file was never valid, and no container is served then.
+    std::optional<std::string> guards = std::string();
     friend bool operator==(const ContainerReport&, const ContainerReport&) = default;
 };
 

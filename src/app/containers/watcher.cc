@@ -16,6 +16,7 @@
 #include <optional>
 #include <utility>
 
+#include "app/commands/guard_file.h"
 #include "app/containers/connections.h"
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
@@ -77,6 +78,7 @@ class ContainerWatcher {
     void run() {
         save("scrimplb-containers has not reached the engine yet");
         runtime::notify_supervisor("READY=1");
+        const std::jthread guards = keep_container_guards_saved(settings_.main_file);
         while (!is_ending_) {
             const std::string socket = settings_.engine();
             const Result<void> followed = ContainerEngine::connect(socket).and_then(

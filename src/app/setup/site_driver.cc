@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "app/commands/guard_file.h"
 #include "app/setup/balancer_queries.h"
 #include "app/setup/exposure.h"
 #include "app/setup/login_check.h"
@@ -298,7 +299,13 @@ class SiteDriver {
 
 Result<int> apply_site_command(const SiteCommand& site, const LocalNode& node,
                                const CommandOptions& command) {
-    return SiteDriver(site, node, command).run();
+    Result<int> status = SiteDriver(site, node, command).run();
+    if (command.changes_nothing()) return status;
+    // A command that fails may still leave its guard in force.
+    const Result<void> saved =
+        save_container_guards(node.client.socket(), node.config.application_directory);
+    if (status && !saved) return tl::unexpected(saved.error());
+    return status;
 }
 
 }  // namespace scrimp::app

@@ -64,6 +64,31 @@ TEST_F(Snapshot, survives_the_process) {
     EXPECT_EQ(members->front().endpoint.text(), "10.0.0.7:9999");
 }
 
+TEST_F(Snapshot, takes_the_guards_of_a_former_name_once) {
+    const auto rules_at_start = [this] {
+        SnapshotFile own = file(directory_);
+        (void)own.load();
+        const service::RoutingMemory routing = own.take_routing();
+        own.close();
+        settle();
+        EXPECT_FALSE(routing.lacks_changes);
+        return routing.records.rules;
+    };
+    const auto shop = service::parse_application(Json::parse(R"({"name": "shop",
+        "domains": ["shop.example"], "listen-port": 443, "application-port": 80,
+        "protocol": "http", "allow": ["10.0.0.0/8"]})"));
+    service::RoutingMemory former{.records = {.rules = service::rules_of(shop.value(), false)}};
+    former.records.rules.at(0).holders["old"] = {"digest"};
+    ASSERT_TRUE(
+        runtime::replace_file(directory_ + "/old.members.json",
+                              service::stamped(service::render_snapshot({}, former), {.at = 100})));
+
+    const std::vector<service::RuleRecord> rules = rules_at_start();
+    ASSERT_EQ(rules.size(), 1U);
+    EXPECT_TRUE(rules[0].holders.contains("web/1"));
+    EXPECT_TRUE(rules_at_start().empty());
+}
+
 TEST_F(Snapshot, gathers_many_changes_into_one_write) {
     SnapshotFile memory = file(directory_);
     for (int i = 0; i < 100; ++i) memory.touch();

@@ -39,16 +39,6 @@ runtime::Stored<FileInventory> read_inventory(const std::string& directory,
         [](std::string_view text, std::size_t*) { return parse_struct<FileInventory>(text); });
 }
 
-std::vector<std::string> paths_in_folder(const std::string& directory) {
-    std::vector<std::string> paths;
-    std::error_code error;
-    for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
-         at.increment(error))
-        paths.push_back(at->path());
-    std::ranges::sort(paths);
-    return paths;
-}
-
 /// Returns the files that a node replaces as a whole, whether they exist or not.
 std::vector<std::string> rewritten_state_files(const std::string& directory,
                                                const std::string& node) {
@@ -71,6 +61,16 @@ Result<void> check_format(std::string_view text, std::size_t* /*skipped*/) {
 }
 
 }  // namespace
+
+std::vector<std::string> paths_in_folder(const std::string& directory) {
+    std::vector<std::string> paths;
+    std::error_code error;
+    for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
+         at.increment(error))
+        paths.push_back(at->path());
+    std::ranges::sort(paths);
+    return paths;
+}
 
 Result<void> check_state_directory(const std::string& directory, const std::string& node_name) {
     if (directory.empty()) return {};

@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "app/state/former_name.h"
 #include "base/ascii.h"
 #include "base/assert.h"
 #include "base/strings.h"
@@ -52,13 +53,6 @@ std::size_t hash_of_rules(const service::RoutingMemory& routing) {
     return sum;
 }
 
-/// Returns true if the file reached this disk later than the node wrote it, as a backup does.
-bool is_restored_copy(const std::string& path, std::int64_t written_at) {
-    constexpr std::int64_t write_seconds_max = 5;
-    struct stat file{};
-    return ::stat(path.c_str(), &file) != 0 || file.st_ctime > written_at + write_seconds_max;
-}
-
 service::Delivery write_is_pending() {
     return service::pending_delivery("The change is still being saved to disk.");
 }
@@ -92,6 +86,12 @@ std::string state_file_path(const std::string& directory, const std::string& nod
         if (!ascii::is_alphanumeric_or("-_.", letter)) letter = '_';
     }
     return (directory + "/" + name).append(".").append(what);
+}
+
+bool is_restored_copy(const std::string& path, std::int64_t written_at) {
+    constexpr std::int64_t write_seconds_max = 5;
+    struct stat file{};
+    return ::stat(path.c_str(), &file) != 0 || file.st_ctime > written_at + write_seconds_max;
 }
 
 Result<void> make_state_directory(const std::string& directory) {
@@ -135,10 +135,9 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     stored_rules_ = latest_rules_ = hash_of_rules(routing_before_);
     if (stored.is_corrupt()) touch();
     auto& members = stored.value;
-    if (!members) {
-        routing_before_.is_incomplete = routing_before_.lacks_changes = true;
-        return std::nullopt;
-    }
+    if (!members) routing_before_.is_incomplete = routing_before_.lacks_changes = true;
+    if (adopt_former_guards(directory_, node_name_, stamp_.at, routing_before_)) touch();
+    if (!members) return std::nullopt;
     // The caches may have been emptied since the backup was made.
     if (is_restored_copy(path_, stamp_.at)) routing_before_.caches.clear();
     if (!is_of_other_cluster()) return *std::move(members);

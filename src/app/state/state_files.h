@@ -37,6 +37,9 @@ namespace scrimp::app {
 [[nodiscard]] std::string state_file_path(const std::string& directory,
                                           const std::string& node_name, std::string_view what);
 
+/// Returns true if the file reached this disk later than the node wrote it, as a backup does.
+[[nodiscard]] bool is_restored_copy(const std::string& path, std::int64_t written_at);
+
 /// Makes the directory for the node's user and group, but not its parents, so that a mistyped path
 /// is noticed.
 [[nodiscard]] Result<void> make_state_directory(const std::string& directory);

@@ -10,6 +10,7 @@
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
+#include "service/routing/moved_changes.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -17,7 +18,6 @@ namespace {
 
 /// A site that disappears for a moment, as a recreated container does, is not new when it returns.
 constexpr std::size_t absent_sites_max = 1000;
-constexpr std::size_t writer_chars_max = 16;
 
 /// Returns the value in the path's own entry of `path-options`.
 Options value_in_entry(const Application& application, const SiteOption& option) {
@@ -93,20 +93,6 @@ void move_to_domain(OptionChange& change, const std::string& domain) {
     domains = {Domain::parse(domain).value_or(domains.front())};
 }
 
-/// Each backend makes the same copy, so one that follows later cannot undo a newer change.
-OptionChange copy_for_domain(OptionChange change, const std::string& domain) {
-    const auto derived = [&domain](const std::string& writer) {
-        return digest_of(writer + " " + domain).text().substr(0, writer_chars_max);
-    };
-    move_to_domain(change, domain);
-    change.writer = derived(change.writer);
-    for (const auto& [writer, version] : std::exchange(change.replaces, {}))
-        change.replaces.emplace(derived(writer), version);
-    change.relays.clear();
-    change.is_all_new = false;
-    return change;
-}
-
 }  // namespace
 
 /// One call of record().
@@ -133,6 +119,10 @@ struct ChangeRecorder::Load {
         }
     }
 };
+
+bool has_target(const Application& application) {
+    return !uses_port(*application.options) || application.application_port != discard_port;
+}
 
 FileValue file_value(const Application& application, const FileOption& place) {
     return {place, digests_of(value_in_file(application, place))};
@@ -167,11 +157,11 @@ void add_replaced_values(OptionChange& change, std::span<const FileValue> values
 ChangeRecorder::ChangeRecorder(std::string machine, std::string writer,
                                std::span<const FileValue> known)
     : machine_(std::move(machine)), writer_(std::move(writer)) {
-    for (const auto& [place, digests, within] : known) {
+    for (const auto& [place, digests, within, is_absent] : known) {
         const SiteKey& key = place.option.site;
         KnownSite& site = sites_[{key.port, key.domain, place.is_inner ? within : key.path}];
         if (place.option.key.empty()) {
-            site.identity = digests;
+            (is_absent ? site.last_identity : site.identity) = digests;
             site.is_complete = true;
         } else {
             site.values.emplace(place, digests);
@@ -201,11 +191,12 @@ void ChangeRecorder::forget_removed() {
 
 std::vector<OptionChange> ChangeRecorder::record(std::int64_t unix_now,
                                                  std::span<const Application> files,
-                                                 SiteMemory memory) {
+                                                 SiteMemory memory,
+                                                 const std::set<std::string>& containers) {
     Load load{unix_now, std::move(memory)};
     for (const Application& each : files) {
         // A container that is not running may be listed without its options.
-        if (uses_port(*each.options) && each.application_port == discard_port) continue;
+        if (!has_target(each)) continue;
         for (SiteKey& site : SiteKey::all_of(each))
             load.instances[std::move(site)].push_back(&each);
     }
@@ -218,64 +209,121 @@ std::vector<OptionChange> ChangeRecorder::record(std::int64_t unix_now,
         each.source = ChangeSource::Set;
         offer(load, std::move(each), nullptr);
     }
-    follow_domains(load);
-    for (auto& [key, site] : sites_) site.identity = {};
+    const std::map<SiteKey, SiteKey> moves = find_moves(load, containers);
+    for (const auto& [site, former] : moves) follow_move(load, former, site);
+    for (auto& [key, site] : sites_) {
+        if (!site.identity.value.empty()) site.last_identity = std::exchange(site.identity, {});
+    }
+    for (const auto& [site, former] : moves) sites_.at(former).last_identity = {};
     for (const auto& [site, instances] : load.instances) compare_site(load, site);
     std::erase_if(command_.served,
                   [&load](const auto& each) { return load.served.contains(each); });
-    if (sites_.size() > load.instances.size() + absent_sites_max)
-        std::erase_if(sites_, [](const auto& each) { return each.second.identity.value.empty(); });
+    if (sites_.size() > load.instances.size() + absent_sites_max) forget_absent_sites(load.memory);
     return std::move(load.recorded);
 }
 
-/// Gives a renamed or added domain the changes and the known values of the application's former
-/// one.
-void ChangeRecorder::follow_domains(Load& load) {
+/// Sites with guards are kept, because their applications may return under another domain.
+void ChangeRecorder::forget_absent_sites(const SiteMemory& memory) {
+    const auto is_guard = [](const OptionInForce* each) { return has_guard(each->change.value()); };
+    std::erase_if(sites_, [&](const auto& each) {
+        const auto& [key, site] = each;
+        return site.identity.value.empty() &&
+               (site.last_identity.value.empty() ||
+                std::ranges::none_of(memory.in_force(key), is_guard));
+    });
+}
+
+bool ChangeRecorder::was_served(const SiteKey& site) const {
+    return sites_.contains(site) && !sites_.at(site).identity.value.empty();
+}
+
+/// Returns the former site of each new site whose application was served before.
+std::map<SiteKey, SiteKey> ChangeRecorder::find_moves(
+    const Load& load, const std::set<std::string>& containers) const {
     std::map<std::string, std::set<SiteKey>> removed;  // By each digest of their identity.
     for (const auto& [key, site] : sites_) {
-        if (site.identity.entries.empty() || load.instances.contains(key)) continue;
-        removed[site.identity.value].insert(key);
-        removed[*site.identity.entries.begin()].insert(key);
+        const ValueDigests& identity = was_served(key) ? site.identity : site.last_identity;
+        if (identity.entries.empty() || load.instances.contains(key)) continue;
+        removed[identity.value].insert(key);
+        removed[*identity.entries.begin()].insert(key);
     }
-    const auto was_served = [this](const SiteKey& site) {
-        return sites_.contains(site) && !sites_.at(site).identity.value.empty();
-    };
-    std::vector<std::pair<SiteKey, SiteKey>> moves;
+    std::map<SiteKey, SiteKey> moves;
     for (const auto& entry : load.instances) {
         const SiteKey& site = entry.first;
         if (was_served(site)) continue;
         const Application& application = *entry.second.front();
         const ValueDigests identity = identity_of(application);
-        std::vector<SiteKey> candidates = SiteKey::all_of(application);
+        std::vector<SiteKey> gone;
         for (const std::string& digest : {identity.value, *identity.entries.begin()})
-            candidates.insert(candidates.end(), removed[digest].begin(), removed[digest].end());
-        const auto former = std::ranges::find_if(candidates, [&](const SiteKey& each) {
-            return each.port == site.port && each.path == site.path && was_served(each);
+            gone.insert(gone.end(), removed[digest].begin(), removed[digest].end());
+        std::vector<SiteKey> candidates = SiteKey::all_of(application);
+        candidates.insert(candidates.end(), gone.begin(), gone.end());
+        std::erase_if(candidates, [&](const SiteKey& each) {
+            return each.port != site.port || each.path != site.path || !was_served(each);
         });
-        if (former != candidates.end()) moves.emplace_back(*former, site);
+        // All redirects have the same target, and ContainerGuards follows a container's service.
+        const bool has_own_target = application.options->redirect_to.empty() &&
+                                    !containers.contains(application.name.text());
+        const bool returns = sites_.contains(site) && !sites_.at(site).last_identity.value.empty();
+        if (has_own_target && !returns) {
+            std::ranges::stable_sort(gone, {}, [&](const SiteKey& each) {
+                return std::pair(!was_served(each), each.path != site.path);
+            });
+            candidates.insert(candidates.end(), gone.begin(), gone.end());
+        }
+        if (!candidates.empty()) moves.emplace(site, candidates.front());
     }
-    for (const auto& [former, site] : moves) {
-        KnownSite& known = sites_[site] = {.is_complete = true};
-        for (const auto& [place, digests] : sites_.at(former).values) {
-            FileOption moved = place;
-            moved.option.site.domain = site.domain;
+    return moves;
+}
+
+/// Gives a site the known values and the guards of the application's former site. If only the
+/// domain has just changed, the site also receives the other changes.
+void ChangeRecorder::follow_move(Load& load, const SiteKey& former, const SiteKey& site) {
+    KnownSite& known = sites_[site] = {.is_complete = true};
+    for (const auto& [place, digests] : sites_.at(former).values) {
+        FileOption moved = place;
+        moved.option.site = {site.port, site.domain,
+                             place.is_inner ? place.option.site.path : site.path};
+        const std::string& path = moved.option.site.path;
+        if (!place.is_inner ||
+            (path != site.path && !site.domain.empty() && is_path_within(path, site.path)))
             known.values.emplace(std::move(moved), digests);
-        }
-        std::vector<OptionChange> copies;
-        for (const OptionInForce* const each : load.memory.in_force(former)) {
-            if (each->change.owner() == former)
-                copies.push_back(copy_for_domain(each->change, site.domain));
-        }
-        for (OptionChange& copy : copies) {
-            const OptionInForce* const own = load.memory.find(copy.option());
-            if (own != nullptr && !copy.history.replacer_of(own->change.alone())) continue;
-            if (own != nullptr || load.memory.at(copy.option()).includes(copy)) {
-                commit(load, std::move(copy));
-            } else {
-                load.add(std::move(copy));
-            }
+    }
+    const bool is_renamed =
+        former.port == site.port && former.path == site.path && was_served(former);
+    std::map<SiteOption, OptionChange> copies;
+    for (const OptionInForce* const each : load.memory.in_force(former)) {
+        const OptionChange& change = each->change;
+        if (change.owner() != former || (!is_renamed && !is_access_key(change.key))) continue;
+        for (OptionChange& copy : copies_for_site(change, *load.instances.at(site).front(), site)) {
+            const SiteOption option = copy.option();
+            // An old `unset` must not remove the guard of a file that is new at this place.
+            if (is_renamed || !copy.is_unset() || load.memory.find(option) != nullptr)
+                copies.insert_or_assign(option, std::move(copy));
         }
     }
+    for (auto& [option, copy] : copies) {
+        if (auto change = inherit(load.unix_now, std::move(copy), load.memory))
+            load.add(*std::move(change));
+    }
+}
+
+std::optional<OptionChange> ChangeRecorder::inherit(std::int64_t unix_now, OptionChange copy,
+                                                    const SiteMemory& memory, bool takes_over) {
+    const bool was_copied = memory.at(copy.option()).includes(copy);
+    const OptionInForce* const own = memory.find(copy.option());
+    if (own == nullptr && !was_copied) return copy;
+    if (own != nullptr) {
+        const OptionChange& current = own->change;
+        const bool adds_guard =
+            has_guard(copy.value()) &&
+            (current.is_unset() || (takes_over && !current.history.replacer_of(copy.alone())));
+        if (was_copied || current.has_effect_of(copy) ||
+            (!adds_guard && !copy.history.replacer_of(current.alone())))
+            return std::nullopt;
+    }
+    make_latest(unix_now, copy, memory);
+    return copy;
 }
 
 void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
@@ -284,6 +332,7 @@ void ChangeRecorder::compare_site(Load& load, const SiteKey& site) {
     KnownSite& known = sites_[site];
     const bool is_complete = std::exchange(known.is_complete, true);
     known.identity = identity_of(application);
+    known.last_identity = {};
     std::set<FileOption> places = std::move(load.named_places[site]);
     add_set_places(application, site, places);
     for (const auto& [place, digests] : known.values) places.insert(place);
@@ -335,6 +384,9 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
         return;
     change.history =
         current == nullptr ? OptionHistory{.is_complete = true} : current->change.history;
+    // The site is meant to be public, so its files may name any client in a new guard.
+    if (is_set && change.is_unset() && change.history.forgotten() != ChangeSource::File)
+        change.history = {};
     const Options latest = current == nullptr ? Options() : current->change.alone();
     if (!is_set && current != nullptr) {
         // The path has become an application of its own, so the removed entry no longer applied.
@@ -394,17 +446,26 @@ void ChangeRecorder::revert(Load& load, const FileOption& place) {
 }
 
 void ChangeRecorder::commit(Load& load, OptionChange change) {
-    change.replaces = load.memory.at(change.option()).versions();
+    make_latest(load.unix_now, change, load.memory);
+    load.add(std::move(change));
+}
+
+void ChangeRecorder::make_latest(std::int64_t unix_now, OptionChange& change,
+                                 const SiteMemory& memory) {
+    change.replaces = memory.at(change.option()).versions();
     change.relays.clear();
     change.writer = writer_;
-    change.version = version_ = std::max(version_ + 1, load.unix_now * versions_per_second);
-    load.add(std::move(change));
+    change.version = version_ = std::max(version_ + 1, unix_now * versions_per_second);
 }
 
 std::vector<FileValue> ChangeRecorder::values() const {
     std::vector<FileValue> values;
     for (const auto& [key, site] : sites_) {
-        if (site.is_complete) values.push_back({{{key, ""}}, site.identity});
+        const bool is_absent = !site.last_identity.value.empty();
+        if (site.is_complete) {
+            values.push_back(
+                {{{key, ""}}, is_absent ? site.last_identity : site.identity, "", is_absent});
+        }
         for (const auto& [place, digests] : site.values)
             values.push_back({place, digests, place.is_inner ? key.path : ""});
     }

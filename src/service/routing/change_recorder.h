@@ -26,10 +26,13 @@ struct FileOption {
 struct FileValue {
     FileOption place{};
     ValueDigests digests{};
-    std::string within{};  ///< See OptionChange::within. Only ChangeRecorder::values() sets it.
+    std::string within{};    ///< See OptionChange::within. Only ChangeRecorder::values() sets it.
+    bool is_absent = false;  ///< Marks the identity of a site that is no longer served.
     friend auto operator<=>(const FileValue&, const FileValue&) = default;
 };
 
+/// Returns false for the application of a container that is not running.
+[[nodiscard]] bool has_target(const Application& application);
 /// Returns the value that an application from a file has at this place.
 [[nodiscard]] FileValue file_value(const Application& application, const FileOption& place);
 /// Returns a change to that value, without a machine, a version or a history.
@@ -66,9 +69,16 @@ class ChangeRecorder {
 
     /// Call after each of those functions, and whenever the files differ. `files` must include
     /// every application of the machine. The caller must merge the result into `memory`.
+    /// `containers` has the names of the containers' applications, whose addresses are reused.
     [[nodiscard]] std::vector<OptionChange> record(std::int64_t unix_now,
                                                    std::span<const Application> files,
-                                                   SiteMemory memory);
+                                                   SiteMemory memory,
+                                                   const std::set<std::string>& containers = {});
+    /// Returns the change that applies one of copies_for_site(), or nothing if the new site keeps
+    /// its own value. `takes_over` says that this value was meant for another application.
+    [[nodiscard]] std::optional<OptionChange> inherit(std::int64_t unix_now, OptionChange copy,
+                                                      const SiteMemory& memory,
+                                                      bool takes_over = false);
 
     /// Returns the values that the files last had. Each site also has an entry without a key, whose
     /// digests identify its application.
@@ -79,6 +89,8 @@ class ChangeRecorder {
         std::map<FileOption, ValueDigests> values{};
         /// The digests of its application's name and target. They are empty if it is not served.
         ValueDigests identity{};
+        /// The identity of a site that is not served, until another site inherits its guards.
+        ValueDigests last_identity{};
         bool is_complete = false;  ///< Version 0.4 stored only the options that had a change.
     };
     /// The state of an option before the latest command.
@@ -89,11 +101,16 @@ class ChangeRecorder {
     };
     struct Load;
 
-    void follow_domains(Load& load);
+    [[nodiscard]] bool was_served(const SiteKey& site) const;
+    [[nodiscard]] std::map<SiteKey, SiteKey> find_moves(
+        const Load& load, const std::set<std::string>& containers) const;
+    void follow_move(Load& load, const SiteKey& former, const SiteKey& site);
+    void forget_absent_sites(const SiteMemory& memory);
     void compare_site(Load& load, const SiteKey& site);
     void offer(Load& load, OptionChange change, const ValueDigests* before);
     void revert(Load& load, const FileOption& place);
     void commit(Load& load, OptionChange change);
+    void make_latest(std::int64_t unix_now, OptionChange& change, const SiteMemory& memory);
 
     std::string machine_;
     std::string writer_;

@@ -1,5 +1,6 @@
 #include "service/routing/change_recorder.h"
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include "service/application/options_json.h"
@@ -17,10 +18,10 @@ class RecordedOption : public testing::Test {
   protected:
     /// `value` has one letter for each user or network, and is empty if the option is not set.
     [[nodiscard]] Application site_with(const std::string& value) const {
-        Options options;
+        Options options{.paths = paths};
         for (const char each : value) {
             const Network network =
-                parse_network("10.0.0." + std::to_string(int{each}) + "/32").value();
+                parse_network(fmt::format("10.0.{}.{}/32", subnet, int{each})).value();
             if (key == "allow") options.allow.push_back(network);
             if (key == "deny") options.deny.push_back(network);
             if (key == "basic-auth")
@@ -28,7 +29,7 @@ class RecordedOption : public testing::Test {
         }
         if (key == "host-header") options.host_header = value;
         return {.name = Name::parse("shop").value(),
-                .listen_port = 443,
+                .listen_port = port,
                 .application_port = 8080,
                 .domains = {Domain::parse(domain).value()},
                 .options = SharedOptions(std::move(options))};
@@ -62,6 +63,9 @@ class RecordedOption : public testing::Test {
 
     std::string key;
     std::string domain = "a.example";
+    std::uint16_t port = 443;
+    std::vector<std::string> paths;
+    std::size_t subnet = 0;
     ChangeRecorder recorder{"b1", "w"};
     SiteMemory changes;
     std::int64_t now = 1;
@@ -109,6 +113,98 @@ TEST_F(RecordedOption, keeps_the_latest_values_when_its_history_is_full) {
         write(File, "h" + std::to_string(number));
     EXPECT_EQ(changes.records().changes.at(0).source, Set);
     EXPECT_EQ(changes.records().changes.at(0).history.replaced.size(), history_digests_max);
+}
+
+TEST_F(RecordedOption, is_not_relaxed_by_a_file_once_a_revocation_has_overflowed) {
+    start_over("allow", "a");
+    for (std::size_t number = 0; number < history_digests_max + 5; ++number) {
+        subnet = number + 1;
+        write(Set, "b");
+    }
+    const auto in_force = [this] { return changes.in_force().at(0)->change.alone(); };
+    const Options latest = in_force();
+    subnet = 0;
+    for (const ChangeSource source : {File, Serve}) {
+        for (const char* const old : {"a", "", "ab"}) {
+            write(source, old);
+            EXPECT_EQ(in_force(), latest) << old;
+        }
+    }
+    write(Set, "ab");
+    write(File, "bc");
+    EXPECT_TRUE(gives("bc", "b")) << "an edit still locks a client out";
+    write(Set, "");
+    write(File, "d");
+    write(File, "de");
+    EXPECT_TRUE(gives("de", "de")) << "`unset` starts a new history";
+}
+
+TEST_F(RecordedOption, follows_any_number_of_edits_and_keeps_what_set_has_revoked) {
+    start_over("allow", "ab");
+    write(Set, "b");
+    for (subnet = 1; subnet < history_digests_max + 50; ++subnet) {
+        write(File, "b");
+        ASSERT_TRUE(gives("b", "b")) << subnet;
+    }
+    subnet = 0;
+    write(File, "ac");
+    EXPECT_TRUE(gives("ac", "c"));
+    write(File, "");
+    EXPECT_TRUE(gives("d", "d")) << "another backend keeps its guard";
+}
+
+TEST(OptionHistory, of_version_0_5_shows_what_it_may_have_dropped) {
+    OptionHistory history;
+    EXPECT_EQ(history.forgotten(), File);
+    for (std::size_t number = 0; number < history_digests_max; ++number)
+        history.revoked.push_back({std::to_string(number), Set});
+    EXPECT_EQ(history.forgotten(), Set);
+}
+
+TEST_F(RecordedOption, is_not_displaced_by_the_same_edit_on_many_machines) {
+    start_over("allow", "abc");
+    const std::vector<FileValue> known = recorder.values();
+    write(Set, "a");
+    for (std::size_t number = 0; number < 2 * concurrent_changes_max; ++number) {
+        const std::string name = "m" + std::to_string(number);
+        changes.merge(
+            ChangeRecorder(name, name, known).record(++now, std::array{site_with("ab")}, {}));
+    }
+    EXPECT_TRUE(gives("ab", "a"));
+}
+
+TEST_F(RecordedOption, follows_a_changed_port_and_path) {
+    start_over("basic-auth", "ab");
+    write(Set, "a");
+    port = 8443;
+    write(File, "ab");
+    EXPECT_TRUE(gives("ab", "a"));
+    paths = {"/shop"};
+    write(File, "ab");
+    EXPECT_TRUE(gives("ab", "a"));
+}
+
+TEST_F(RecordedOption, follows_a_file_that_returns_later_unless_it_was_unserved) {
+    for (const bool is_unserved : {false, true}) {
+        domain = "a.example";
+        start_over("basic-auth", "");
+        write(Set, "a");
+        recorder.begin_command({});
+        changes.merge(recorder.record(++now, {}, changes));
+        if (is_unserved) recorder.forget_removed();
+        recorder = {"b1", "w2", recorder.values()};
+        domain = "b.example";
+        write(File, "");
+        EXPECT_TRUE(gives("", is_unserved ? "" : "a"));
+    }
+}
+
+TEST_F(RecordedOption, does_not_pass_to_a_container_that_receives_the_same_address) {
+    start_over("basic-auth", "");
+    write(Set, "a");
+    changes.merge(recorder.record(++now, {}, changes));
+    domain = "b.example";
+    EXPECT_TRUE(recorder.record(++now, std::array{site_with("")}, changes, {"shop"}).empty());
 }
 
 TEST_F(RecordedOption, is_dropped_by_serve_on_request) {

@@ -161,6 +161,32 @@ TEST_F(AcceptedChanges, are_awaited_for_a_new_site_but_never_close_a_routed_one)
     EXPECT_TRUE(registry.refusals().empty());
 }
 
+TEST_F(AcceptedChanges, are_awaited_when_an_application_moves_to_another_domain) {
+    join("b1", {""}, "d");
+    EXPECT_TRUE(opens("b1"));
+    join("b1", {"'domains':['b.example']"}, "e", swim::Change::Updated);
+    EXPECT_TRUE(registry.table().routes.empty());
+    registry.handle_changes(now, "b1", "e", {});
+    registry.handle_deadline(now += std::chrono::seconds{10});
+    EXPECT_EQ(registry.table().routes.size(), 1U);
+}
+
+TEST_F(AcceptedChanges, close_a_site_whose_guard_does_not_fit) {
+    join("b1", {""}, "d");
+    EXPECT_TRUE(opens("b1"));
+    OptionChange filler = shop_change("'key':'allow','allow':['10.0.0.0/8']").at(0);
+    filler.history.replaced.resize(10'000);
+    for (int site = 0; site < 100 && !registry.changes().is_exhausted(); ++site) {
+        filler.application.domains = {Domain::parse("s" + std::to_string(site) + ".test").value()};
+        registry.handle_own_changes(now, {&filler, 1});
+    }
+    ASSERT_TRUE(registry.changes().is_exhausted());
+    registry.handle_changes(now, "b1", "d", shop_change("'key':'deny','deny':['10.0.0.1/32']"));
+    registry.handle_deadline(now += std::chrono::seconds{10});
+    EXPECT_TRUE(registry.table().routes.empty());
+    EXPECT_EQ(registry.refusals().size(), 1U);
+}
+
 TEST_F(AcceptedChanges, end_with_their_site_unless_they_are_guards) {
     join("b1", {""}, "d");
     for (const char* const change :

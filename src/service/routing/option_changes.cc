@@ -96,6 +96,21 @@ std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& la
     return result;
 }
 
+/// Drops the oldest change whose value a later one repeats, or else the oldest of all. The same
+/// edit on many machines therefore cannot displace a concurrent guard.
+void drop_least_needed(std::vector<OptionChange>& latest) {
+    for (auto each = latest.end() - 1; each != latest.begin(); --each) {
+        const auto repeats = [&each](const OptionChange& later) {
+            return later.is_cleared == each->is_cleared && later.source >= each->source &&
+                   later.has_effect_of(*each);
+        };
+        if (std::none_of(latest.begin(), each, repeats)) continue;
+        latest.erase(each);
+        return;
+    }
+    latest.pop_back();
+}
+
 }  // namespace
 
 SiteKey OptionChange::owner() const {
@@ -127,7 +142,7 @@ void ChangeRegister::add(const OptionChange& change) {
     std::ranges::sort(latest_, std::greater(), [](const OptionChange& each) {
         return std::tie(each.at, each.version, each.writer);
     });
-    if (latest_.size() > concurrent_changes_max) latest_.pop_back();
+    if (latest_.size() > concurrent_changes_max) drop_least_needed(latest_);
     result_ = resolve_changes(latest_);
 }
 

@@ -95,6 +95,7 @@ std::set<std::string> locked_out(std::string_view key, const ValueDigests& befor
 
 void OptionHistory::add(std::string_view key, const ValueDigests& earlier,
                         const ValueDigests& value, ChangeSource source) {
+    dropped = forgotten();
     raise_source(replaced, earlier.value, source);
     std::erase_if(replaced,
                   [&value](const PastDigest& each) { return each.digest == value.value; });
@@ -108,9 +109,11 @@ void OptionHistory::add(std::string_view key, const ValueDigests& earlier,
         replacer = std::max(replacer, std::min(source, ChangeSource::Serve));
     is_complete &= limit_digests(replaced);
     is_complete &= limit_digests(revoked);
+    dropped = forgotten();
 }
 
 void OptionHistory::add(const OptionHistory& other) {
+    dropped = std::max(forgotten(), other.forgotten());
     for (const auto& [digest, source] : other.replaced) raise_source(replaced, digest, source);
     for (const auto& [digest, source] : other.revoked) raise_source(revoked, digest, source);
     is_complete &= other.is_complete;
@@ -129,9 +132,24 @@ bool OptionHistory::revokes_any(const ValueDigests& value) const {
         value.entries, [this](const auto& each) { return source_in(revoked, each).has_value(); });
 }
 
+/// Version 0.5 does not store `dropped`. The weakest digests are dropped first, so the weakest one
+/// in a full list is an upper bound.
+ChangeSource OptionHistory::forgotten() const {
+    const auto bound_of = [this](const Digests& digests) {
+        if (is_complete || digests.size() < history_digests_max) return ChangeSource::File;
+        return std::ranges::min(digests, {}, &PastDigest::source).source;
+    };
+    // Only `set` prevents an edit from repeating a whole value.
+    if (bound_of(replaced) == ChangeSource::Set) return ChangeSource::Set;
+    return std::max(dropped, bound_of(revoked));
+}
+
 Options OptionHistory::in_force(std::string_view key, const Options& latest,
                                 const Options& announced) const {
-    if (announced == latest || !is_complete) return latest;
+    // An overflow must not discard the guard of a backend if the latest change has none.
+    const bool keeps_guard =
+        latest == Options() && has_guard(announced) && replaced.size() >= history_digests_max;
+    if (announced == latest || (!is_complete && !keeps_guard)) return latest;
     const std::optional<ChangeSource> replacer = replacer_of(announced);
     if (replacer > ChangeSource::File) return latest;
     if (!is_access_key(key)) return replacer || announced == Options() ? latest : announced;
@@ -154,10 +172,15 @@ std::optional<Options> OptionHistory::accepted(std::string_view key, const Optio
     if (before == nullptr && (is_unset || replacer)) return std::nullopt;
     if (is_access_key(key) ? !allows_more(offered, latest) : is_unset) return offered;
     if (replacer == ChangeSource::Set || (before == nullptr && !is_complete)) return std::nullopt;
+    const bool may_be_revoked = is_access_key(key) && forgotten() > source;
+    if (may_be_revoked && forgotten() == ChangeSource::Set && digests_of(offered).entries.empty())
+        return std::nullopt;
     // A revocation ends only if this very edit undoes it, and not with an edit of another entry.
     const bool is_ban = key == option_key::deny;
+    const std::set<std::string> current = digests_of(latest).entries;
     const auto stays_revoked = [&](const auto& entry) {
         const std::string digest = entry_digest(entry);
+        if (may_be_revoked && current.contains(digest) == is_ban) return true;
         const std::optional<ChangeSource> revoker = source_in(revoked, digest);
         return revoker && (before == nullptr || revoker > source ||
                            before->entries.contains(digest) != is_ban);

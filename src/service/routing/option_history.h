@@ -49,8 +49,9 @@ struct OptionHistory {
 
     Digests replaced{};  ///< The earlier values, and what replaced them.
     Digests revoked{};   ///< The users and networks that were locked out, and what did that.
-    /// False for a change by version 0.4, and after an overflow. Every other value is then stale.
+    /// False for a change by version 0.4, and after an overflow. Other values are then stale.
     bool is_complete = false;
+    ChangeSource dropped = ChangeSource::File;  ///< See forgotten().
 
     /// Records that `source` has replaced `earlier` with `value`.
     void add(std::string_view key, const ValueDigests& earlier, const ValueDigests& value,
@@ -60,6 +61,9 @@ struct OptionHistory {
     [[nodiscard]] std::optional<ChangeSource> replacer_of(const Options& value) const;
     [[nodiscard]] bool has_replaced(const ValueDigests& value) const;
     [[nodiscard]] bool revokes_any(const ValueDigests& value) const;
+    /// Returns the strongest source whose revocations an overflow may have dropped. A weaker source
+    /// cannot relax the guard, because it might allow one of those clients again.
+    [[nodiscard]] ChangeSource forgotten() const;
 
     /// Returns the value that applies to a backend whose file has `announced`, if `latest` is the
     /// value of the latest change.

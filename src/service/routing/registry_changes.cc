@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/sorted.h"
+#include "service/application/access_control.h"
 #include "service/routing/places.h"
 #include "service/routing/registry_state.h"
 #include "service/routing/route_index.h"
@@ -23,6 +24,18 @@ bool is_from_rival(const OptionChange& change, const Announcement& member,
     return owner != nullptr && owner->application->name != change.application.name &&
            !std::ranges::binary_search(member.applications, owner->application->name, {},
                                        &Application::name);
+}
+
+/// Returns true if the table serves the application on one of its present domains.
+bool is_routed_on_its_domain(const RoutingTable& table, const Application& application) {
+    const auto name_of_route = [](const Route& route) { return route.application.name; };
+    return std::ranges::any_of(
+        std::ranges::equal_range(table.routes, application.name, {}, name_of_route),
+        [&application](const Route& route) {
+            const std::vector<Domain>& domains = route.application.domains;
+            return port_key(route.application) == port_key(application) &&
+                   std::ranges::find_first_of(domains, application.domains) != domains.end();
+        });
 }
 
 }  // namespace
@@ -61,9 +74,11 @@ bool Registry::State::is_trusted_relay(const std::string& balancer, const Applic
 
 bool Registry::State::accept_changes() {
     std::optional<RouteIndex> index;
-    std::vector<OptionChange> accepted;
+    bool is_changed = false;
     for (auto& [name, member] : member_changes) {
+        const std::set<SiteKey> unstored_before = std::exchange(member.unstored, {});
         if (member.unaccepted.empty() || addresses.refusal(name)) continue;
+        std::set<SiteKey>& unstored = member.unstored;
         const RouteIndex& routes = index ? *index : index.emplace(*table);
         const Announcement& announcement = backends.at(name).in_force();
         const bool is_balancer = backends.at(name).told.role == Role::LoadBalancer;
@@ -76,11 +91,18 @@ bool Registry::State::accept_changes() {
                 (!change.relays.empty() && std::ranges::none_of(change.relays, is_trusted)) ||
                 (!is_balancer && is_from_rival(change, announcement, routes)))
                 return false;
-            accepted.emplace_back(change).relays.clear();
+            if (sites.is_exhausted() && has_guard(change.value())) {
+                unstored.insert(change.owner());
+                return false;
+            }
+            OptionChange accepted = change;
+            accepted.relays.clear();
+            is_changed |= sites.merge({&accepted, 1});
             return true;
         });
+        is_changed |= unstored != unstored_before;
     }
-    return sites.merge(accepted);
+    return is_changed;
 }
 
 void Registry::State::change_announcements() {
@@ -98,19 +120,31 @@ void Registry::State::change_announcements() {
     }
 }
 
-/// A site is not routed for the first time while one of its backends may know a newer password.
+/// A site is not routed for the first time while one of its backends may know a newer password. It
+/// is not routed at all while this balancer has no room for one of its guards.
 void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
                                       std::span<const SiteMemory::Announced> announced) {
-    std::set<Name> waiting;
+    std::set<std::pair<Name, SiteKey>> waiting;
     for (const SiteMemory::Announced& each : announced) {
-        if (!awaits_changes_of(*each.member)) continue;
-        const Name& name = each.application->name;
         const auto known = member_changes.find(*each.member);
-        const bool is_routed = std::ranges::binary_search(
-            table->routes, name, {}, [](const Route& route) { return route.application.name; });
-        if (is_routed || (known != member_changes.end() && known->second.fetched_digest)) continue;
+        const bool lacks_room = known != member_changes.end() && !known->second.unstored.empty();
+        if (!lacks_room && !awaits_changes_of(*each.member)) continue;
+        const Name& name = each.application->name;
+        const std::vector<SiteKey> keys = SiteKey::all_of(*each.application);
+        const auto close = [&] {
+            for (const SiteKey& key : keys) waiting.emplace(name, key.host());
+        };
+        const auto is_unstored = [&](auto& key) { return known->second.unstored.contains(key); };
+        if (lacks_room && std::ranges::any_of(keys, is_unstored)) {
+            close();
+            build.refusals.add(backends.at(*each.member).shown_name, name.text(),
+                               "the balancer has no room to store this site's guards; remove sites "
+                               "that are no longer served with `scrimplb release`");
+        }
+        if (!awaits_changes_of(*each.member) || is_routed_on_its_domain(*table, *each.application))
+            continue;
         const Instant overdue_at = backends.at(*each.member).since + changes_overdue_after;
-        if (!is_simulated) waiting.insert(name);
+        if (!is_simulated) close();
         if (latest < overdue_at) {
             shifts_at = std::min(shifts_at, overdue_at);
             continue;
@@ -121,7 +155,10 @@ void Registry::State::close_unfetched(RoutingTable& next, TableBuild& build,
     }
     if (waiting.empty()) return;
     std::erase_if(next.routes, [&](const Route& route) {
-        if (!waiting.contains(route.application.name)) return false;
+        const auto is_waiting = [&](const SiteKey& key) {
+            return waiting.contains({route.application.name, key.host()});
+        };
+        if (std::ranges::none_of(SiteKey::all_of(route.application), is_waiting)) return false;
         if (!is_stream(route.application.protocol))
             next.closed.push_back(place_of(route.application));
         return true;

@@ -43,6 +43,7 @@ struct Reading {
 struct MemberChanges {
     std::optional<std::string> fetched_digest{};
     std::vector<OptionChange> unaccepted{};
+    std::set<SiteKey> unstored{};  ///< The sites whose guards in `unaccepted` lack only room.
     std::vector<SupersededOption> superseded{};
 };
 

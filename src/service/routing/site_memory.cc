@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "service/application/access_control.h"
 #include "service/routing/places.h"
 
 namespace scrimp::service {
@@ -15,6 +16,8 @@ namespace {
 constexpr std::size_t evicted_sites_min = remembered_sites_max / 50;
 /// A member with more guarded sites than this could displace the unguarded sites of all others.
 constexpr std::size_t spared_guarded_sites_max = remembered_sites_max / 20;
+/// This is as many sites as the longest list has.
+constexpr std::size_t protecting_sites_max = remembered_sites_max / 2;
 
 /// Of equal versions the stricter one wins, and every balancer chooses the same.
 bool replaces(const RuleRecord& a, const RuleRecord& b) {
@@ -66,11 +69,10 @@ bool SiteMemory::merge(std::span<const OptionChange> changes) {
     if (is_full()) settle();
     for (const OptionChange& change : changes) {
         // A known option may exceed the limit, so that a password can still be replaced.
-        const bool has_room =
-            at(change.option()).latest().empty()
-                ? !is_full()
-                : change.is_cleared || changes_bytes_ < 2 * option_changes_bytes_max;
-        if (!has_room) continue;
+        const bool has_room = at(change.option()).latest().empty()
+                                  ? !is_full()
+                                  : change.is_cleared || !is_exhausted();
+        if (!has_room && !has_guard(change.value())) continue;
         ChangeRegister& known = sites_[change.site()].changes[change.key];
         subtract(known);
         known.add(change);
@@ -203,7 +205,7 @@ void SiteMemory::settle() {
 /// Removes half of the sites of the member that has the most, so that one member cannot displace
 /// those of others. Sites that have ended count as one member's. Among equals the oldest go first.
 /// Guarded sites are counted separately, and go last unless a member has very many. Sites with
-/// changes always stay, and have their own limit.
+/// changes always stay, and have their own limit. So do sites whose rules protect a backend.
 void SiteMemory::make_room() {
     if (sites_.size() <= remembered_sites_max) return;
     const auto owner_of = [](const SiteState& site) {
@@ -215,8 +217,13 @@ void SiteMemory::make_room() {
     };
     using Group = std::vector<decltype(sites_)::iterator>;
     std::map<std::pair<std::string, bool>, Group> groups;
+    const auto protects_backend = [](const auto& each) { return each.second.has_dependents(); };
+    std::size_t protecting = 0;
     for (auto each = sites_.begin(); each != sites_.end(); ++each) {
         const SiteState& site = each->second;
+        if (std::ranges::any_of(site.rules, protects_backend) &&
+            ++protecting <= protecting_sites_max)
+            continue;
         if (site.changes.empty()) groups[{owner_of(site), site.has_rule()}].push_back(each);
     }
     const auto rank_of = [](const Group& group) {

@@ -133,7 +133,8 @@ class SiteMemory {
 
     using HasPlace = std::function<bool(const std::string& member, const Application& site)>;
 
-    /// Returns true if any change was new. While is_full(), changes of further options are ignored.
+    /// Returns true if any change was new. While is_full(), changes of further options are ignored,
+    /// unless they set a guard.
     bool merge(std::span<const OptionChange> changes);
     /// Takes records of the previous run or of a peer. Returns whether any was new.
     bool merge(const SiteRecords& records,
@@ -174,6 +175,10 @@ class SiteMemory {
 
     [[nodiscard]] std::size_t changes_bytes() const { return changes_bytes_; }
     [[nodiscard]] bool is_full() const { return changes_bytes_ > option_changes_bytes_max; }
+    /// Returns true if the reserve for guards and for known options is used up too.
+    [[nodiscard]] bool is_exhausted() const {
+        return changes_bytes_ >= 2 * option_changes_bytes_max;
+    }
     /// These two identify the set of changes. They are zero and empty if there are none.
     [[nodiscard]] std::uint64_t changes_hash() const { return changes_hash_; }
     [[nodiscard]] std::string digest() const;

@@ -94,5 +94,23 @@ TEST(SiteMemory, evicts_the_oldest_unguarded_sites_when_machines_keep_changing) 
     EXPECT_EQ(std::ranges::count_if(kept, [](const auto& each) { return each.since < 1000; }), 2);
 }
 
+TEST(SiteMemory, does_not_evict_a_rule_that_protects_a_backend) {
+    Application site = parse_application(Json::parse(R"({"name": "blog",
+        "domains": ["blog.example"], "listen-port": "443", "application-port": "80",
+        "protocol": "http", "deny": ["192.0.2.0/24"]})"))
+                           .value();
+    SiteRecords records;
+    for (std::size_t number = 0; number < remembered_sites_max; ++number) {
+        site.domains = {Domain::parse("s" + std::to_string(number) + ".example").value()};
+        records.rules.push_back(rules_of(site, false).at(0));
+    }
+    site.domains = {Domain::parse("z.example").value()};
+    records.rules.emplace_back(rules_of(site, false).at(0)).dependents = {"b2"};
+    SiteMemory memory;
+    memory.merge(records, [](const std::string&) { return false; });
+    EXPECT_LT(memory.sites().size(), remembered_sites_max);
+    EXPECT_TRUE(memory.at(SiteKey::first_of(site)).has_rule());
+}
+
 }  // namespace
 }  // namespace scrimp::service

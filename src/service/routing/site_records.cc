@@ -88,6 +88,7 @@ static void visit_fields(StructFields& json, OptionChange& change) {
     for (const auto& [writer, version] : replaces) change.replaces[writer] = version;
     json.named("source", change.source, ChangeSource::Set);
     json.unless_empty("complete", change.history.is_complete);
+    json.named("dropped", change.history.dropped, ChangeSource::Set);
     json.unless_empty("earlier", change.history.replaced, history_limits);
     json.unless_empty("revoked", change.history.revoked, history_limits);
 }
@@ -120,7 +121,10 @@ std::size_t write_places(Json& object, const char* key, const Records& records, 
     for (const auto& each : records) {
         Json entry = struct_json(each, application_json(each.*place));
         const std::size_t bytes = json_text(entry).size();
-        if (bytes > room) return 0;
+        if (bytes > room) {
+            object["truncated"] = true;
+            return 0;
+        }
         room -= bytes;
         object[key].push_back(std::move(entry));
     }
@@ -265,6 +269,7 @@ void visit_fields(StructFields& json, FileValue& value) {
     json.required("key", value.place.option.key);
     json.unless_empty("inner", value.place.is_inner);
     json.unless_empty("within", value.within);
+    json.unless_empty("absent", value.is_absent);
     json.required("digest", value.digests.value, writer_limits);
     json.unless_empty("entries", value.digests.entries,
                       {.chars = 16, .entries = guard_networks_max});

@@ -27,7 +27,8 @@ namespace scrimp::service {
 /// Room for remembered_sites_max records without pages. Changes and rules come first.
 inline constexpr std::size_t site_records_bytes_max = std::size_t{6} << 20;
 
-// These add their lists to the object, unless they are empty.
+// These add their lists to the object, unless they are empty. If records do not fit, the object
+// also receives "truncated":true.
 void write_site_records(Json& object, const SiteRecords& records);
 void write_changes(Json& object, std::span<const OptionChange> changes);
 void write_failovers(Json& object, const std::vector<FailoverRecord>& records);

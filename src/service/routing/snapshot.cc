@@ -120,7 +120,7 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
     if (const Json* const changes = find_member(memory, "changes"))
         routing.lacks_changes |=
             !changes->is_array() || changes->size() > routing.records.changes.size();
-    routing.is_incomplete = unreadable > 0;
+    routing.is_incomplete = unreadable > 0 || value_at(memory, "truncated") == true;
     routing.failovers = read_failovers(memory);
     routing.caches = read_cache_records(memory);
     for (const Json& entry : list_at(memory, "file-values")) {
