@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "app/config/fields.h"
+#include "service/routing/container_guards.h"
 
 namespace scrimp::app {
 namespace {
@@ -50,7 +51,7 @@ TEST_F(Files, serve_no_container_whose_guards_are_not_known) {
         "d/containers.json",
         R"({"containers":[{"name":"wiki","applications":[)" + object("wiki") + "]}]}"};
     const TextFile damaged{"d/containers.guards", "{"};
-    const TextFile intact{damaged.path, R"({"version":1,"guards":[]})"};
+    const TextFile intact{damaged.path, service::render_stored_guards({})};
     const GatheredApplications gathered = see({site, damaged, containers});
     EXPECT_EQ(in_force(gathered), Lines{"one 8080"});
     EXPECT_FALSE(gathered.containers.guards);

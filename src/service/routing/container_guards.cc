@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "service/application/access_control.h"
+#include "service/application/metadata.h"
 #include "service/routing/moved_changes.h"
 #include "service/routing/places.h"
 #include "service/routing/site_records.h"
@@ -116,6 +117,7 @@ std::string render_stored_guards(const StoredGuards& guards) {
         write_changes(entry, service.changes);
         all["guards"].push_back(std::move(entry));
     }
+    all["digest"] = digest_of(json_text(all["guards"])).text();
     return indented_json_text(all);
 }
 
@@ -124,6 +126,8 @@ Result<StoredGuards> parse_stored_guards(std::string_view text) {
     if (!json) return tl::unexpected(json.error());
     if (count_at(*json, "version") != 1 || !value_at(*json, "guards").is_array())
         return fail("its format is not known");
+    if (string_at(*json, "digest") != digest_of(json_text(value_at(*json, "guards"))).text())
+        return fail("it was edited or damaged");
     StoredGuards guards;
     for (const Json& entry : list_at(*json, "guards")) {
         ServiceGuards service{.changes = read_changes(entry)};

@@ -5,9 +5,10 @@
 // stored in application-config-dir (app/commands/guard_file.h):
 //
 //   {"guards":[{"service":"wiki/web","sites":[{"port":443,"domain":"wiki.example","path":""}],
-//               "changes":[…]}],"version":1}
+//               "changes":[…]}],"digest":"9f86d081…","version":1}
 //
-// The changes are written as in site_records.h.
+// The changes are written as in site_records.h. A change that has lost its value looks like an
+// `unset`, so the digest covers all of "guards".
 #pragma once
 
 #include <cstdint>
