@@ -20,12 +20,14 @@ services:
     command: --socket /run/engine.sock
     environment:
       - DOCKER_HOST=unix:///run/engine.sock  # For `scrimplb containers`.
+      - ENGINE_SOCKET=${ENGINE_SOCKET:-/run/docker.sock}
     user: root
-    network_mode: none
+    network_mode: host  # To find the containers' network interfaces.
     volumes:
       - config:/etc/scrimplb
       - sockets:/run/scrimplb
       - ${ENGINE_SOCKET:-/run/docker.sock}:/run/engine.sock
+      - /run:/run/engine/host:ro  # The engine may replace its socket.
     restart: always
 
 volumes:

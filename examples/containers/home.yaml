@@ -4,12 +4,13 @@ services:
     image: scrimplb:0.5.0-full
     build: {context: ../.., args: {UPDATED: "${UPDATED:-}"}}
     command: backend
-    environment: [SCRIMPLB_INVITATION]
+    environment: [SCRIMPLB_INVITATION, "ENGINE_SOCKET=${ENGINE_SOCKET:-/var/run/docker.sock}"]
     network_mode: host
     volumes:
       - data:/data
-      # Optional: serves the containers that have the label scrimplb.domains.
+      # Optional: these two mounts serve the containers that have the label scrimplb.domains.
       - ${ENGINE_SOCKET:-/var/run/docker.sock}:/run/engine/engine.sock
+      - /run:/run/engine/host:ro  # The engine may replace its socket.
     cap_drop: [ALL]
     # Only the tunnel needs NET_ADMIN and NET_RAW.
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_RAW]

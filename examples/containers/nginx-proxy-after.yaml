@@ -1,4 +1,5 @@
 # The proxy is gone, the variables stay, and the port is published. Our labels can add to them.
+# Unless the service was part of the migration, approve it: see docs/containers.md.
 services:
   blog:
     image: blog

@@ -5,12 +5,14 @@ services:
     image: scrimplb:0.5.0-full
     build: {context: ../.., args: {UPDATED: "${UPDATED:-}"}}
     command: balancer
+    environment: ["ENGINE_SOCKET=${ENGINE_SOCKET:-/var/run/docker.sock}"]
     hostname: balancer
     ports: ["80:80", "443:443"]
     volumes:
       - data:/data
-      # Optional: serves the containers that have the label scrimplb.domains.
+      # Optional: these two mounts serve the containers that have the label scrimplb.domains.
       - ${ENGINE_SOCKET:-/var/run/docker.sock}:/run/engine/engine.sock
+      - /run:/run/engine/host:ro  # The engine may replace its socket.
     cap_drop: [ALL]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_BIND_SERVICE]
     security_opt: [label=disable]  # SELinux would block the engine's socket.

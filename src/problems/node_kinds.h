@@ -49,6 +49,14 @@ inline constexpr ProblemKind container_not_served{
     "labels and create the container again. If the message names the engine, check that Docker or "
     "Podman is running."};
 
+inline constexpr ProblemKind container_approval{
+    "container-approval", ProblemSeverity::Note, "A container has only another proxy's labels",
+    "Another proxy's labels, or the variable `VIRTUAL_HOST`, do not publish a container until you "
+    "approve it. Review its sites with `scrimplb containers ROLE`, and approve it with "
+    "`--confirm`. To keep a container private and hide this note, add the label "
+    "`scrimplb.enable=false`. For a week after the upgrade from 0.5.0, this note also lists the "
+    "containers that the upgrade approved."};
+
 inline constexpr ProblemKind disk_failing{
     "disk-failing", ProblemSeverity::Warning, "A disk is full, read-only or not responding",
     "The node keeps running and retries, but it cannot read or save the files that the message "
@@ -172,6 +180,6 @@ inline constexpr std::array node_kinds{
     &proxy_limitation,      &connection_limit_low, &connection_limit_reached,
     &site_overloaded,       &conntrack_table_full, &failover_update_failed,
     &failover_address_dead, &failover_limited,     &guards_lost,
-    &alerts_undelivered};
+    &alerts_undelivered,    &container_approval};
 
 }  // namespace scrimp::problems

@@ -14,6 +14,7 @@ import http.client
 import json
 import os
 import pathlib
+import re
 import shlex
 import subprocess
 import unittest
@@ -45,7 +46,15 @@ class Labels(ContainerCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.host = Host(cls, "own")
+        cls.host = Host(cls, "own", has_node=False)
+        # The services are approved as by a migration, but no old proxy changes their meaning.
+        services = [f"{file.stem}/{name}" for file in FILES
+                    for name in re.findall(r"(?m)^  ([\w-]+):$", file.read_text())]
+        cls.host.file.with_name(".containers.json.move").write_text(json.dumps(
+            {"confirmed": [], "unconfirmed": [],
+             "first-run": {"migrated": services, "upgraded": [], "known": services}}))
+        cls.host.start_watcher()
+        cls.addClassCleanup(cls.host.watcher.kill)
         cls.cluster.start_balancer()
 
     def visit(self, url):
@@ -219,9 +228,11 @@ class Examples(ContainerCase):
                                      ("blog.example.com", "/"), ("www.blog.example.com", "/"))
             ]
 
-        wait_until(lambda: statuses() == [503, 503, 200, 301], 30, "the shop awaits a confirmation")
+        self.assertEqual(statuses(), [421] * 4)
         confirmation = command_of("install.md", "docker compose -f backend.yaml exec").split()
         compose(host, file, *confirmation[4:], ENGINE_SOCKET=socket)
+        wait_until(lambda: statuses() == [200, 403, 421, 421], 30, "the blog awaits a confirmation")
+        compose(host, file, *confirmation[4:-1], "blog", ENGINE_SOCKET=socket)
         wait_until(lambda: statuses() == [200, 403, 200, 301], 30, "both are served")
         compose(host, file, "down", ENGINE_SOCKET=socket)
         wait_until(lambda: set(statuses()) == {503}, 30, "the node has left")

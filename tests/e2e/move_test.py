@@ -8,7 +8,7 @@ import tarfile
 import unittest
 
 from harness.container_case import WATCHER, ContainerCase, Host, set_up_network
-from harness.container_move import PASSWORD, answer_of, confirm, preview, status_of
+from harness.container_move import PASSWORD, answer_of, confirm, preview, status_of, type_command
 from harness.network import free_port
 from harness.process import ROOT, Process, run
 from harness.wait import wait_until
@@ -91,7 +91,9 @@ class ToABackend(ContainerCase):
         (folder / "compose.override.yaml").write_text(told.stdout.partition("\n\n")[2])
         (folder / ".env").write_text("PRIVATE_ADDRESS=10.0.0.6\n")
         compose(host, folder, "up", "--detach", "notes")
-        self.assertEqual(preview(host, "backend").returncode, 0)
+        self.assertRegex(preview(host, "backend").stdout, "closed +stack.notes.1")
+        confirmed = type_command(host, "scrimplb containers backend --confirm notes")
+        self.assertEqual(confirmed.returncode, 0)
         wait_until(lambda: status_of("http://notes.lan/", {}) == 200, 60, "it is served")
 
 

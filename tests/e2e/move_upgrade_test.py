@@ -6,10 +6,11 @@ import shutil
 import unittest
 
 from harness.container_case import BALANCER, ContainerCase, Host, set_up_network
-from harness.container_move import (PASSWORD, USER, WEB_PORTS, create_old_proxy, preview,
+from harness.container_move import (PASSWORD, USER, WEB_PORTS, confirm, create_old_proxy, preview,
                                     status_of, wait_status, wait_watching)
 from harness.node import SCRIMPLB
 from harness.released import PROGRAMS, released_program
+from harness.wait import wait_until
 
 RELEASE = "7391f01e"
 STRANGER = "127.0.0.9"
@@ -123,6 +124,11 @@ class WithStoppedProxies(ContainerCase):
         self.assertNotRegex(preview(host).stdout, "(?m)^(closed|unknown|refused) ")
 
         self.run_applications(host, "2")
+        added = [f"{name}2" for name in ("cloud", "mail", "git", "wiki")]
+        wait_until(lambda: all("--confirm" in host.containers().get(name, "") for name in added),
+                   30, "containers that are added later await a confirmation")
+        self.assertEqual(self.get("wiki.example2").status, 421)
+        confirm(host, *added)
         for status, url, headers, source in STATUSES:
             if "wiki" not in url:
                 wait_status(status, url.replace(".example", ".example2"), headers, source)

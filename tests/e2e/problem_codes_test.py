@@ -424,6 +424,13 @@ class Containers(ContainerCase):
         host.engine.run("other", {**labels, "scrimplb.allow": "10.0.0.0/8"})
         wait_codes(status)
 
+        host.engine.run("tool", {}, "--env=VIRTUAL_HOST=tool.example")
+        wait_only(status, "container-approval", "scrimplb.enable=false")
+        host.engine("kill", "tool")
+        host.engine("rm", "tool")
+        host.engine.run("tool", {"scrimplb.enable": "false"}, "--env=VIRTUAL_HOST=tool.example")
+        wait_codes(status)
+
 
 if __name__ == "__main__":
     unittest.main()

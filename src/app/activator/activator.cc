@@ -17,6 +17,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/activation/protocol.h"
+#include "app/activator/container_watch.h"
 #include "app/activator/installer.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/config/config.h"
@@ -170,7 +171,9 @@ Result<InstallerSettings> read_settings(const ActivateOptions& words) {
         .user = user->pw_uid,
         .group = user->pw_gid,
         .proxy_readers = proxy_readers(*config),
-        .certificates = certificate_paths(*config)};
+        .certificates = certificate_paths(*config),
+        .application_directory = config->application_directory,
+        .admin_socket = admin_socket_of(*config)};
     settings.options.certificate_copies = settings.certificates.copies;
     // The daemon keeps its socket when SIGHUP brings rules after which it accepts no challenges.
     settings.options.challenge_socket =
@@ -198,8 +201,13 @@ struct Origins {
 
 /// Does not accept a request after a change of `origins`. The client stays in the queue, and
 /// systemd starts a new process for it.
-void serve_until_idle(int socket, Installer& installer, const Origins& origins) {
-    while (runtime::is_asked(socket, idle_longest) && origins.are_as_they_were()) {
+void serve_until_idle(int socket, Installer& installer, ContainerWatch& containers,
+                      const Origins& origins) {
+    while (true) {
+        const std::optional<Duration> next_check = containers.check(installer);
+        const bool is_asked = runtime::is_asked(socket, next_check.value_or(idle_longest));
+        if (!is_asked && next_check) continue;
+        if (!is_asked || !origins.are_as_they_were()) return;
         if (auto stream = accept_one(socket)) give_answer(*stream, answer_to(*stream, installer));
         ::malloc_trim(0);  // Otherwise glibc keeps the memory of the largest request.
     }
@@ -248,8 +256,10 @@ int run_activate(const std::vector<std::string>& words) {
         if (stream) give_answer(*stream, failed_answer(settings.error().message));
         return complain_of_start(settings.error(), 2);
     }
+    ContainerWatch containers({settings->generator, settings->target, settings->options,
+                               settings->application_directory, settings->admin_socket});
     Installer installer(*std::move(settings));
-    serve_until_idle(*socket, installer, origins);
+    serve_until_idle(*socket, installer, containers, origins);
     return 0;
 }
 

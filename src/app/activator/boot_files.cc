@@ -1,5 +1,6 @@
 #include "app/activator/boot_files.h"
 
+#include <cstdio>
 #include <filesystem>
 #include <vector>
 
@@ -45,7 +46,21 @@ Result<void> write_boot_files(const proxy::Generator& generator, const std::stri
     return {};
 }
 
+std::string container_note_path(const std::string& target) {
+    return std::filesystem::path(boot_path(target)).replace_extension("containers");
+}
+
+bool are_boot_files_current(const proxy::Generator& generator, const std::string& target) {
+    const auto text_of = [](const std::string& path) {
+        return runtime::read_file(path, activation_text_bytes_max).value_or("").value_or("");
+    };
+    const std::string generation = generator.generation_in(text_of(target));
+    return !generation.empty() &&
+           text_of(boot_path(target) + "-for").find(generation) != std::string::npos;
+}
+
 Result<void> remove_boot_files(const proxy::Generator& generator, const std::string& target) {
+    std::remove(container_note_path(target).c_str());
     const auto text = runtime::read_file(boot_path(target), activation_text_bytes_max);
     if (!text) return tl::unexpected(text.error());
     if (!*text) return {};

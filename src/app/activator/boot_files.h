@@ -5,6 +5,8 @@
 //
 // `.NAME.at-boot-for` names the main target, and the generations that it may contain. The service
 // discards the replacement if something else has written the target since then.
+//
+// `.NAME.containers` is the input note of the current configuration, for container_watch.h.
 #pragma once
 
 #include <functional>
@@ -26,6 +28,11 @@ using WriteProxyFile =
                                             const std::string& target, const std::string& text,
                                             const std::string& generations,
                                             const WriteProxyFile& write);
+
+[[nodiscard]] std::string container_note_path(const std::string& target);
+/// Whether the target contains one of the generations for which these files were written.
+[[nodiscard]] bool are_boot_files_current(const proxy::Generator& generator,
+                                          const std::string& target);
 
 /// Removes the replacements, if there are any, so that the next boot uses the current
 /// configuration.

@@ -170,8 +170,11 @@ Result<void> Installer::prepare_boot(const std::string& text) {
     const auto generation_in = settings_.generator->generation_in;
     const std::string generations =
         generation_in(text_at(settings_.target)) + " " + generation_in(text);
+    const auto note = std::string_view(text).substr(proxy::without_input_note(text).size());
     return write_boot_files(*settings_.generator, settings_.target, rendered->text, generations,
-                            std::bind_front(&Installer::write_for_proxy, this));
+                            std::bind_front(&Installer::write_for_proxy, this))
+        .and_then(
+            [&] { return runtime::replace_file(container_note_path(settings_.target), note); });
 }
 
 /// After a recent check the candidate is still that text, because only root can write to its

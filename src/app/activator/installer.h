@@ -33,6 +33,8 @@ struct InstallerSettings {
     gid_t group = 0;  ///< The daemon's.
     FindReaders proxy_readers{};
     CertificatePaths certificates{};
+    std::string application_directory{};
+    std::string admin_socket{};
 };
 
 [[nodiscard]] inline ActivationAnswer refused_answer(const std::string& why) {

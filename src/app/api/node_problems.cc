@@ -10,6 +10,7 @@
 #include "admin/judgement/conntrack.h"
 #include "admin/judgement/entrance.h"
 #include "admin/judgement/proxy_problems.h"
+#include "app/api/container_notes.h"
 #include "app/api/published_ports.h"
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
@@ -68,6 +69,7 @@ void add_config_problems(const AdminSources& sources, std::vector<Problem>& all)
                                    "running, then run `scrimplb containers {}` for details.",
                                    config.load_balancer ? "balancer" : "backend")});
     }
+    append_problems(all, container_approval_notes(config.containers, config.load_balancer));
 }
 
 /// Lists the network interfaces only if a container publishes a port.

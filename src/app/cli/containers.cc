@@ -45,15 +45,15 @@ int run_preview(const PreviewOptions& asked) {
 
 void add_containers_verb(CLI::App& cli, Verbs& verbs) {
     auto asked = std::make_shared<PreviewOptions>();
-    CLI::App* const verb =
-        cli.add_subcommand("containers", "Preview the migration of containers from another proxy");
+    CLI::App* const verb = cli.add_subcommand(
+        "containers", "Preview and approve containers with another proxy's labels");
     verb->footer(containers_footer);
     verb->add_option("role", asked->role, "This machine's future role")
         ->required()
         ->check(CLI::IsMember({"balancer", "backend"}));
     verb->add_option("--confirm", asked->confirmed,
-                     "Serve these containers as previewed, even if some of the old proxy's access "
-                     "rules could not be imported")
+                     "Approve these containers, and serve them as previewed, even if some of the "
+                     "old proxy's access rules could not be imported")
         ->type_name("CONTAINER")
         ->check([](const std::string& name) {
             return name.empty() || name.starts_with('-') ? "name the containers to confirm" : "";

@@ -14,6 +14,7 @@
 
 #include <fmt/format.h>
 
+#include "app/config/container_addresses.h"
 #include "app/config/fields.h"
 #include "app/config/keys.h"
 #include "app/config/sections.h"
@@ -69,6 +70,14 @@ bool is_guards_path(const std::string& path) {
     return path.substr(path.rfind('/') + 1) == container_guards_file;
 }
 
+void append_report(ContainerReport& all, const ContainerReport& more) {
+    std::ranges::copy(more.containers, std::back_inserter(all.containers));
+    std::ranges::copy(more.faults, std::back_inserter(all.faults));
+    std::ranges::copy(more.unapproved, std::back_inserter(all.unapproved));
+    std::ranges::copy(more.upgraded, std::back_inserter(all.upgraded));
+    std::ranges::copy(more.checks, std::back_inserter(all.checks));
+}
+
 void warn_of_surprises(GatheredApplications& gathered) {
     std::ranges::move(doubts_about(gathered.applications), std::back_inserter(gathered.warnings));
     std::map<std::pair<std::uint16_t, service::Domain>, const service::Application*> domains;
@@ -119,7 +128,7 @@ void ApplicationFiles::read(File& file, const TextFile& text) {
     // missing.
     const bool has_files =
         file.applications && std::ranges::any_of(*file.applications, names_files);
-    if (!is_new && !has_files && file.mistakes.empty()) return;
+    if (!is_new && !has_files && file.containers.checks.empty() && file.mistakes.empty()) return;
     Mistakes mistakes;
     ApplicationList list = read_application_file(text, mistakes);
     file.changed = file.changed || is_new || mistakes.lines() != file.mistakes;
@@ -210,9 +219,7 @@ GatheredApplications ApplicationFiles::gather() {
         if (is_guards_path(file.path))
             gathered.containers.guards = file.applications ? file.containers.guards : std::nullopt;
         if (!is_served(file)) return;
-        std::ranges::copy(file.containers.containers,
-                          std::back_inserter(gathered.containers.containers));
-        std::ranges::copy(file.containers.faults, std::back_inserter(gathered.containers.faults));
+        append_report(gathered.containers, file.containers);
         for (const service::Application& application : *file.applications) {
             const auto& [instance, claim] = *held.find(application_key(application));
             if (claim.is_disputed) {
@@ -290,8 +297,11 @@ ContainerFile confirmed_containers(const Json& json, const std::string& path) {
 }
 
 /// A mistake concerns one container only, so that the others go on following their engine.
-ApplicationList read_containers(ContainerFile file) {
+ApplicationList read_containers(ContainerFile file, const std::string& path) {
     ApplicationList all;
+    if (AddressCheck check = withdraw_unverified(file, path); !check.evidence.empty())
+        all.containers.checks.push_back(std::move(check));
+    all.containers.upgraded = file.upgraded;
     if (!file.fault.empty()) all.containers.faults.push_back(file.fault);
     for (ContainerEntry& entry : file.containers) {
         Mistakes mistakes;
@@ -311,6 +321,8 @@ ApplicationList read_containers(ContainerFile file) {
                     " accepts only clients on this machine, as the old proxy did. To change that, "
                     "run `scrimplb containers balancer`");
             }
+        } else if (entry.is_unapproved) {
+            all.containers.unapproved.push_back(entry.name);
         } else {
             all.containers.faults.push_back("The container " + entry.name +
                                             " is not served: " + entry.refusal);
@@ -331,7 +343,7 @@ ApplicationList read_containers(ContainerFile file) {
 }
 
 ApplicationList read_contents(Json& json, const std::string& path, Mistakes& mistakes) {
-    if (is_container_file(json)) return read_containers(confirmed_containers(json, path));
+    if (is_container_file(json)) return read_containers(confirmed_containers(json, path), path);
     return without_containers(service::read_applications(json, path, mistakes, file_access()));
 }
 

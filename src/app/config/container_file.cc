@@ -18,6 +18,11 @@ static void visit_fields(StructFields& json, PublishedApplication& published) {
     json.required("port", published.port);
 }
 
+static void visit_fields(StructFields& json, AddressEvidence& evidence) {
+    json.required("path", evidence.path);
+    json.required("text", evidence.text);
+}
+
 static void visit_fields(StructFields& json, ContainerEntry& entry) {
     json.optional("id", entry.id);
     json.optional("name", entry.name);
@@ -29,6 +34,8 @@ static void visit_fields(StructFields& json, ContainerEntry& entry) {
     json.check(entry.applications.is_array());
     json.unless_empty("published", entry.published);
     json.unless_empty("unconfirmed", entry.is_unconfirmed);
+    json.unless_empty("unapproved", entry.is_unapproved);
+    json.unless_empty("evidence", entry.evidence);
 }
 
 /// Without `containers`, whose entries also have a condition as in an announcement.
@@ -36,6 +43,9 @@ static void visit_fields(StructFields& json, ContainerFile& file) {
     json.optional("fault", file.fault);
     json.optional("boot", file.boot);
     json.unless_empty("moved-unchecked", file.moved_unchecked);
+    json.unless_empty("uses-lock", file.uses_lock);
+    json.unless_empty("upgraded", file.upgraded);
+    json.unless_empty("upgraded-at", file.upgraded_at);
 }
 
 /// Leaves room for the remedy in a reason.
@@ -53,6 +63,7 @@ service::Condition condition_with(service::Availability state, const ContainerEn
 void take_down(ContainerEntry& entry, const std::string& why) {
     entry.condition = condition_with(service::Availability::Unhealthy, entry, why);
     entry.published.clear();
+    entry.evidence.clear();
     for (Json& keys : entry.applications) {
         if (!keys.is_object()) continue;
         keys["application-port"] = service::discard_port;

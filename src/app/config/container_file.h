@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +27,13 @@ struct PublishedApplication {
     friend bool operator==(const PublishedApplication&, const PublishedApplication&) = default;
 };
 
+/// A file in /proc or /sys that contains `text` only while a container keeps its addresses.
+struct AddressEvidence {
+    std::string path{};
+    std::string text{};
+    friend bool operator==(const AddressEvidence&, const AddressEvidence&) = default;
+};
+
 struct ContainerEntry {
     std::string id{};
     std::string name{};
@@ -37,6 +46,9 @@ struct ContainerEntry {
     std::vector<PublishedApplication> published{};
     /// Its sites are closed or limited until the operator confirms the move.
     bool is_unconfirmed = false;
+    /// Only another proxy's labels ask for its sites, and the operator has not approved them.
+    bool is_unapproved = false;
+    std::vector<AddressEvidence> evidence{};
     friend bool operator==(const ContainerEntry&, const ContainerEntry&) = default;
 };
 
@@ -47,6 +59,10 @@ struct ContainerFile {
     /// Whether version 0.2.0 already served another proxy's labels on this machine. Unset in files
     /// that 0.2.0 wrote.
     std::optional<bool> moved_unchecked{};
+    bool uses_lock = false;  ///< Its writer holds a WatcherLock while the file is up to date.
+    /// The services that the upgrade from 0.5.0 approved. They are listed for a week.
+    std::vector<std::string> upgraded{};
+    std::int64_t upgraded_at = 0;  ///< In Unix seconds.
 };
 
 /// Returns a condition whose reason is the container's name, followed by `why`.
@@ -85,9 +101,20 @@ struct ContainerStatus {
     std::string service{};      ///< See ContainerEntry::service.
     friend bool operator==(const ContainerStatus&, const ContainerStatus&) = default;
 };
+/// What is needed to verify the addresses in one container file again (container_addresses.h).
+struct AddressCheck {
+    std::string path{};
+    /// By ID, for each container that has an address.
+    std::map<std::string, std::vector<AddressEvidence>> evidence{};
+    std::set<std::string> unverified{};  ///< The IDs that failed the check.
+    friend bool operator==(const AddressCheck&, const AddressCheck&) = default;
+};
 struct ContainerReport {
     std::vector<ContainerStatus> containers{};
-    std::vector<std::string> faults{};  ///< Sentences.
+    std::vector<std::string> faults{};      ///< Sentences.
+    std::vector<std::string> unapproved{};  ///< The names of the containers that await approval.
+    std::vector<std::string> upgraded{};    ///< As in ContainerFile.
+    std::vector<AddressCheck> checks{};
     /// The last valid text of container_guards_file, which is empty if there is no such file. It is
     /// unset if the file was never valid, and no container is served then.
     std::optional<std::string> guards = std::string();

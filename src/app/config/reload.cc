@@ -12,6 +12,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "app/config/container_addresses.h"
 #include "app/config/private_paths.h"
 #include "app/config/sections.h"
 #include "base/lines.h"
@@ -138,7 +139,8 @@ LiveConfig::LiveConfig(boost::asio::io_context& loop, Config initial,
       changed_(std::move(changed)),
       files_(loop, "the disk with " + config_.path, "configuration changes are not detected"),
       watch_(loop, files_, [this] { rescan(); }, {.quiet_when_whole = between_files}),
-      keyring_watch_(loop, files_, [this] { reread_keyring(); }) {
+      keyring_watch_(loop, files_, [this] { reread_keyring(); }),
+      address_timer_(loop, [this](Instant) { check_addresses(); }) {
     watch_directory();
     watch_keyring();
     rescan_soon();  // Files may have changed between load_config() and the first watch.
@@ -151,8 +153,32 @@ void LiveConfig::rescan_soon() {
     });
 }
 
+void LiveConfig::schedule_address_check() {
+    std::size_t containers = 0;
+    for (const AddressCheck& each : config_.containers.checks) containers += each.evidence.size();
+    address_timer_.arm(
+        containers == 0 || stopped_ ? never : runtime::now() + address_check_interval(containers));
+}
+
+void LiveConfig::check_addresses() {
+    files_.run(
+        [checks = config_.containers.checks]() -> Result<bool> {
+            return std::ranges::any_of(checks, [](const AddressCheck& each) {
+                return unverified_containers(each) != each.unverified;
+            });
+        },
+        [this](const Result<bool>& has_changed) {
+            // A rescan that has failed would fail again, and fill the log.
+            if (has_changed.value_or(false) && rescan_problem_ == Problem{} &&
+                directory_fault_.empty())
+                rescan();
+            schedule_address_check();
+        });
+}
+
 void LiveConfig::stop() {
     stopped_ = true;
+    address_timer_.arm(never);
     watch_.watch("", {}, {});
     keyring_watch_.watch("", {}, {});
 }
@@ -377,6 +403,7 @@ Result<void> LiveConfig::adopt(Config next) {
     const bool is_news = now != config_ || of_balancer != config_.load_balancer_config ||
                          next.gossip.envelope != config_.gossip.envelope;
     config_ = std::move(next);
+    schedule_address_check();
     runtime::set_log_level(config_.log_level);
     if (is_news) changed_(config_);
     return {};

@@ -21,6 +21,7 @@
 #include "problems/problem.h"
 #include "runtime/host/directory_watch.h"
 #include "runtime/host/file_thread.h"
+#include "runtime/loop/timer.h"
 
 namespace scrimp::app {
 
@@ -61,6 +62,9 @@ class LiveConfig {
     void take(Result<wire::Keyring>&& keys);
     void rescan();
     void rescan_soon();
+    /// Rescans if the address of a container can no longer be verified, or can be again.
+    void check_addresses();
+    void schedule_address_check();
     /// Fails if `next` must not be applied.
     [[nodiscard]] Result<void> take(const Directory& read, Config& next);
     /// Likewise.
@@ -72,6 +76,7 @@ class LiveConfig {
     runtime::FileThread files_;
     runtime::DirectoryWatch watch_;
     runtime::DirectoryWatch keyring_watch_;  ///< Watches the directory of the keyring file.
+    runtime::DeadlineTimer address_timer_;
     // Current faults, already logged; empty: none.
     Problem main_problem_;
     Problem rescan_problem_;

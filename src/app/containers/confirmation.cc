@@ -18,7 +18,7 @@ bool is_served_in(std::span<const ContainerEntry> entries, const plan::Container
 
 bool may_need_confirmation(const plan::Container& container, std::span<const ContainerEntry> before,
                            const ContainerHost& host) {
-    return !host.moved_unchecked && !host.move.confirmed.contains(container.identity()) &&
+    return !host.moved_unchecked && !host.move.is_confirmed(container.identity()) &&
            !is_served_in(before, container);
 }
 

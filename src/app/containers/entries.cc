@@ -53,8 +53,9 @@ std::vector<ContainerEntry> container_entries(std::span<const plan::Container> c
             if (std::ranges::none_of(entry.applications, has_it))
                 entry.applications.push_back(closed);
         }
-        take_down(entry, entry.is_unconfirmed ? "is closed until you confirm its move"
-                                              : "has labels that are refused");
+        take_down(entry, entry.is_unconfirmed || entry.is_unapproved
+                             ? "is closed until you confirm its move"
+                             : "has labels that are refused");
         if (entry.applications.empty() && containers[i].status == "exited") entries.pop_back();
     }
     for (auto& [id, entry] : earlier) {

@@ -12,6 +12,7 @@ class ContainerEntries : public testing::Test {
     /// Each is later than those before it, and has the next port.
     plan::Container& run(const std::string& name, plan::Labels labels) {
         const auto port = static_cast<std::uint16_t>(1000 + ++made_);
+        host_.move.confirmed.insert(name);
         return containers_.emplace_back(
             plan::Container{.id = std::to_string(port),
                             .name = name,

@@ -47,7 +47,8 @@ ContainerEntry make_entry(const plan::Container& container, const ResolvedSites&
                          .name = container.name,
                          .service = container.identity(),
                          .created = container.created,
-                         .is_unconfirmed = !resolved.unknowns.empty()};
+                         .is_unconfirmed = !resolved.is_unapproved && !resolved.unknowns.empty(),
+                         .is_unapproved = resolved.is_unapproved};
     if (!resolved.sites) {
         entry.refusal = printable_message(resolved.sites.error().message, refusal_chars_max);
         return entry;

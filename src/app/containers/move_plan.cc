@@ -8,6 +8,7 @@
 
 #include "app/config/application_files.h"
 #include "app/config/fields.h"
+#include "app/containers/approval.h"
 #include "app/containers/confirmation.h"
 #include "app/containers/resolved_sites.h"
 #include "base/quoting.h"
@@ -49,6 +50,11 @@ UnknownsById unconfirmed_containers(std::span<const plan::Container> containers,
     UnknownsById unknowns;
     for (std::size_t i = 0; i < containers.size(); ++i) {
         if (!resolved[i].unknowns.empty()) unknowns[containers[i].id] = resolved[i].unknowns;
+        if (!resolved[i].is_unapproved) continue;
+        unknowns[containers[i].id].insert(
+            {plan::Unknown::Kind::Unapproved,
+             "only another proxy's labels ask for these sites, and they may not be meant to be "
+             "public"});
     }
     return unknowns;
 }
@@ -101,7 +107,7 @@ Result<MoveRecord> record_move(std::span<const plan::Container> containers,
                                         entry.name, entry.refusal));
             }
         }
-        if (record.unconfirmed.erase(*identity) > 0) record.confirmed.insert(*identity);
+        if (record.unconfirmed.erase(*identity) > 0) confirm_service(record, *identity, containers);
     }
     return record;
 }

@@ -58,6 +58,7 @@ class ContainerMove : public testing::Test {
         for (const auto& [name, each] : inspected_)
             containers.push_back(plan::read_container(each));
         containers = with_definitions(containers, folder_ + "/given", kept_);
+        host_.move.first_run = {.migrated = {"web", "admin", "rules"}};
         unpreviewed_ = container_entries(containers, before_, host_);
         host_.move = record_move(containers, before_, host_, std::exchange(confirm_, {})).value();
         entries_ = container_entries(containers, before_, host_);

@@ -11,6 +11,7 @@
 #include "app/commands/node_client.h"
 #include "app/config/config.h"
 #include "app/config/sections.h"
+#include "app/containers/approval.h"
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/own_evaluation.h"
@@ -70,7 +71,8 @@ Result<std::vector<plan::Container>> read_engine_containers(const WatcherSetting
 /// Waits until a running watcher has opened the confirmed containers.
 Result<void> await_watcher(const std::string& path, const std::set<std::string>& confirmed) {
     const auto is_waiting = [&confirmed](const ContainerEntry& entry) {
-        return entry.is_unconfirmed && entry.removed_at == 0 && confirmed.contains(entry.service);
+        return (entry.is_unconfirmed || entry.is_unapproved) && entry.removed_at == 0 &&
+               confirmed.contains(entry.service);
     };
     const Instant until = runtime::now() + confirmation_timeout;
     while (runtime::now() < until) {
@@ -115,10 +117,12 @@ Result<void> update_record(const WatcherSettings& settings,
     const Result<MoveRecord> earlier = read_move_record(path);
     if (!earlier) return tl::unexpected(earlier.error());
     host.move = *earlier;
-    const Result<MoveRecord> record =
+    host.move.first_run = first_run_of(containers, file, *earlier);
+    Result<MoveRecord> record =
         record_move(containers, file.containers, host, plan::label_words(settings.confirm));
     if (!record) return tl::unexpected(record.error());
     host.move = *record;
+    record->first_run = earlier->first_run;  // The containers may change until the watcher starts.
     if (*record == *earlier) return {};
     Result<void> written = write_move_record(path, *record);
     if (written || settings.preview.empty() || !settings.confirm.empty()) return written;

@@ -4,11 +4,15 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "app/containers/approval.h"
 #include "app/containers/confirmation.h"
 #include "app/containers/entry_places.h"
 #include "app/containers/site_keys.h"
 #include "base/strings.h"
 #include "plan/containers/foreign_guards.h"
+#include "service/routing/route_index.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {
@@ -36,15 +40,17 @@ class SiteResolver {
                 const Result<void> checked = check_site((*sites)[i].keys, host.directory);
                 if (!checked) sites = tl::unexpected(checked.error());
             }
-            all_.push_back({.sites = std::move(sites)});
+            all_.push_back({.sites = std::move(sites),
+                            .is_unapproved = awaits_approval(container, containers, host.move)});
         }
     }
 
     [[nodiscard]] std::vector<ResolvedSites> resolve(std::span<const ContainerEntry> before) && {
         settle();
-        if (find_unknowns(before)) {
+        if (find_unknowns(before) || std::ranges::any_of(all_, &ResolvedSites::is_unapproved)) {
             for (ResolvedSites& each : all_)
                 close_unconfirmed(each.sites, each.unknowns, host_.is_balancer);
+            close_unapproved();
             settle();
         }
         std::vector<ResolvedSites> resolved = all_;
@@ -57,6 +63,16 @@ class SiteResolver {
   private:
     void settle() {
         while (refuse_faulty() || refuse_unguarded()) {
+        }
+    }
+
+    void close_unapproved() {
+        for (std::size_t i = 0; i < all_.size(); ++i) {
+            if (!all_[i].is_unapproved) continue;
+            all_[i].sites = fail(fmt::format(
+                "it has only another proxy's labels. To publish it, run: scrimplb containers {} "
+                "--confirm {}",
+                host_.role(), containers_[i].name));
         }
     }
 
@@ -132,6 +148,11 @@ class SiteResolver {
                    trimmed(each.path, "/") == trimmed(path.path, "/") &&
                    !containers_[each.container].has_stopped();
         };
+        const auto is_around = [&path](const SitePlace& each) {
+            return each.site != nullptr && service::covers_host(each.domain, path.domain);
+        };
+        // An unapproved container does not claim a domain that nothing here serves.
+        if (all_[path.container].is_unapproved && std::ranges::none_of(places, is_around)) return;
         Json keys{{"domains", Json::array({path.domain})},
                   {"paths", Json::array({path.path})},
                   {"listen-port", path.port},

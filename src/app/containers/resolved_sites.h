@@ -21,6 +21,7 @@ struct ResolvedSites {
     /// Applications that close the guarded paths of a rejected container.
     std::vector<Json> closed_paths{};
     std::set<plan::Unknown> unknowns{};  ///< What the operator has yet to confirm.
+    bool is_unapproved = false;
 
     [[nodiscard]] bool has_labels() const { return !sites || !sites->empty(); }
 };

@@ -16,12 +16,18 @@
 #include <optional>
 #include <utility>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include "app/commands/guard_file.h"
+#include "app/config/container_addresses.h"
+#include "app/containers/approval.h"
 #include "app/containers/connections.h"
 #include "app/containers/definitions.h"
 #include "app/containers/engine.h"
 #include "app/containers/entries.h"
 #include "app/containers/entry_state.h"
+#include "app/containers/evidence.h"
 #include "app/containers/move_plan.h"
 #include "app/containers/preview_command.h"
 #include "app/containers/watcher_settings.h"
@@ -47,13 +53,15 @@ constexpr const char* watcher_help =
     "  --output NAME       its file in application-config-dir (default: containers.json)\n"
     "  --traefik PATH      a file or folder of Traefik (default: traefik beside the main file)\n"
     "  --preview ROLE      only tell what a balancer or a backend would serve\n"
-    "  --confirm NAMES     with --preview: confirm the move of these containers\n"
+    "  --confirm NAMES     with --preview: approve these containers as previewed\n"
     "  --record ROLE       only record which containers stay closed, as `setup` does\n";
 
 constexpr Duration ping_interval = 1min;
 constexpr Backoff engine_backoff{100ms, 2s};
+constexpr Backoff evidence_backoff{100ms, ping_interval};
 /// A container that still runs then has ignored the signal, and its health checks decide again.
 constexpr Duration stop_longest = 2min;
+constexpr std::int64_t upgrade_listed_seconds = std::int64_t{7} * 24 * 3600;
 
 /// Whether a `kill` event with this signal asks the container to end. SIGHUP, for one, does not.
 bool is_stop(const std::string& signal, const plan::Container& container) {
@@ -85,7 +93,9 @@ class ContainerWatcher {
                 [this](ContainerEngine engine) { return follow(engine); });
             if (followed) break;
             const std::string fault = engine_fault(socket, followed.error());
-            if (pause_ == Duration::zero()) runtime::log_warning(fault);
+            // An engine may end the stream of events at any time, so the first retry keeps the
+            // lock.
+            pause_ == Duration::zero() ? runtime::log_warning(fault) : lock_.release();
             save(fault);
             pause_ = engine_backoff.after(pause_);
             wait(-1, runtime::now() + pause_);
@@ -123,6 +133,7 @@ class ContainerWatcher {
             return engine.inspect(ids, containers_);
         });
         if (going) runtime::log_info("the container engine answers");
+        evidence_.clear();
         is_stale_ = true;
         while (going && !is_ending_) {
             pause_ = {};
@@ -169,6 +180,7 @@ class ContainerWatcher {
             }
         }
         is_stale_ = !ids.empty();
+        for (const std::string& id : ids) evidence_.erase(id);
         return engine.inspect(ids, containers_);
     }
 
@@ -184,47 +196,109 @@ class ContainerWatcher {
         return host;
     }
 
+    /// Saves what the first run approves. `file` is as the previous watcher has left it.
+    Result<void> record_first_run(std::span<const plan::Container> all, ContainerHost& here,
+                                  ContainerFile& file) const {
+        const FirstRun first = first_run_of(all, file, here.move);
+        if (here.move.first_run == first) return {};
+        const std::string path = settings_.record_path(here);
+        // Without the lock, writing fails too, and reports the reason.
+        const auto lock = runtime::EditLock::of(path);
+        Result<MoveRecord> record = read_move_record(path);
+        if (!record) return tl::unexpected(record.error());
+        record->first_run = first;
+        if (Result<void> written = write_move_record(path, *record); !written) return written;
+        here.move = *record;
+        if (first.upgraded.empty()) return {};
+        file.upgraded.assign(first.upgraded.begin(), first.upgraded.end());
+        file.upgraded_at = here.now;
+        runtime::log_info(fmt::format("approved, because they were served before the upgrade: {}",
+                                      fmt::join(first.upgraded, ", ")));
+        return {};
+    }
+
     /// Returns the containers with their definitions, once those are on the disk.
-    Result<std::vector<plan::Container>> keep_definitions(const ContainerHost& here) {
+    Result<std::vector<plan::Container>> keep_definitions(ContainerHost& here,
+                                                          ContainerFile& file) const {
         const std::string path = settings_.kept_path(here);
-        return read_definitions(path).and_then([&](const KeptDefinitions& before) {
-            KeptDefinitions kept = before;
-            auto all = with_definitions(containers_, settings_.traefik, kept);
-            return (kept == before ? Result<void>() : write_definitions(path, kept)).map([&all] {
-                return std::move(all);
-            });
-        });
+        const Result<KeptDefinitions> before = read_definitions(path);
+        if (!before) return tl::unexpected(before.error());
+        KeptDefinitions kept = *before;
+        auto all = with_definitions(containers_, settings_.traefik, kept);
+        Result<void> saved = record_first_run(all, here, file);
+        if (auto rest = containers_; set_aside_unapproved(rest, all, here.move)) {
+            kept = *before;
+            all = with_definitions(std::move(rest), settings_.traefik, kept);
+        }
+        if (saved && kept != *before) saved = write_definitions(path, kept);
+        return saved.map([&all] { return std::move(all); });
+    }
+
+    /// Evidence that has ended is kept until there is new evidence, or the engine reports why.
+    void add_evidence(ContainerEntry& entry) {
+        const auto container = std::ranges::find(containers_, entry.id, &plan::Container::id);
+        if (container == containers_.end() || !has_address(entry)) return;
+        const plan::ContainerNetwork& network =
+            plan::network_owner(*container, containers_).network;
+        auto& [known, pause] = evidence_[entry.id];
+        if (known.empty() || !std::ranges::all_of(known, evidence_holds)) {
+            if (auto found = find_evidence(*container, network); !found.empty())
+                known = std::move(found);
+        }
+        entry.evidence = known;
+        if (!known.empty() || network.mac_addresses.empty()) return;
+        // A new interface may need a second before its bridge forwards frames.
+        pause = evidence_backoff.after(pause);
+        refresh_at_ = std::min(refresh_at_, runtime::now() + pause);
+    }
+
+    void update_entries(ContainerFile& file, std::span<const plan::Container> all,
+                        ContainerHost& here) {
+        here.moved_unchecked = has_moved_unchecked(file, all);
+        file.moved_unchecked = here.moved_unchecked;
+        const auto before =
+            std::exchange(file.containers, container_entries(all, file.containers, here));
+        for (ContainerEntry& entry : file.containers) add_evidence(entry);
+        if (here.now - file.upgraded_at > upgrade_listed_seconds) {
+            file.upgraded.clear();
+            file.upgraded_at = 0;
+        }
+        refresh_at_ = std::min(refresh_at_, addresses_.end_round());
+        log_changes(before, file.containers);
     }
 
     /// With a fault the entries stay as they are, unless the machine has restarted since.
     void save(std::string fault) {
         ContainerHost here = host();
         inotify_add_watch(directory_events_, here.directory.c_str(), IN_MOVED_TO);
-        const auto record =
-            fault.empty() ? read_move_record(settings_.record_path(here)) : fail(fault);
-        const auto all = record.and_then([&](const MoveRecord& read) {
-            here.move = read;
-            return keep_definitions(here);
-        });
-        if (!all) fault = all.error().message;
         const std::string path = settings_.output_path(here);
         ContainerFile file = read_container_file(path);
+        const bool is_following = fault.empty();
+        const auto record =
+            is_following ? read_move_record(settings_.record_path(here)) : fail(fault);
+        const auto all = record.and_then([&](const MoveRecord& read) {
+            here.move = read;
+            return keep_definitions(here, file);
+        });
+        if (!all) fault = all.error().message;
         const std::string boot = current_boot();
         refresh_at_ = runtime::now() + ping_interval;
         if (all) {
-            here.moved_unchecked = has_moved_unchecked(file, *all);
-            file.moved_unchecked = here.moved_unchecked;
-            const auto before =
-                std::exchange(file.containers, container_entries(*all, file.containers, here));
-            refresh_at_ = std::min(refresh_at_, addresses_.end_round());
-            log_changes(before, file.containers);
+            update_entries(file, *all, here);
+            // The lock must exist before a file first refers to it. Otherwise it is taken after
+            // the write, so that it never vouches for outdated addresses.
+            if (!std::exchange(file.uses_lock, true)) lock_.hold(path);
         } else if (file.boot != boot) {
             withdraw_unconfirmed(file);
         }
         file.boot = boot;
-        file.fault = fault.empty() ? "" : fault + "; containers are served as they were last seen";
+        file.fault = fault.empty() ? ""
+                                   : fault +
+                                         "; containers are served only while their addresses can "
+                                         "be verified";
         // The image starts the node once the file has been replaced, even by the same text.
         const Result<void> written = write_container_file(path, file, !has_saved_);
+        if (is_following) all&& written ? lock_.hold(path) : lock_.release();
         has_saved_ = has_saved_ || written.has_value();
         if (!written) refresh_at_ = runtime::now() + 1s;
         const std::string failure = written ? "" : written.error().message;
@@ -255,6 +329,11 @@ class ContainerWatcher {
         Instant until;
     };
 
+    struct EvidenceSearch {
+        std::vector<AddressEvidence> found{};
+        Duration pause{};  ///< Before the next search, if nothing was found.
+    };
+
     WatcherSettings settings_;
     int signals_ = -1;
     int directory_events_ = -1;  ///< Reports a confirmation. Without it, that takes a minute.
@@ -262,7 +341,9 @@ class ContainerWatcher {
     bool is_stale_ = false;  ///< The file may differ from what the engine has told.
     Duration pause_{};
     std::vector<plan::Container> containers_;
-    std::map<std::string, Stop> stops_;  ///< By id.
+    std::map<std::string, Stop> stops_;               ///< By id.
+    std::map<std::string, EvidenceSearch> evidence_;  ///< By id.
+    WatcherLock lock_;
     AddressChooser addresses_;
     Instant refresh_at_{};  ///< Files and addresses change without an event.
     std::string save_fault_;

@@ -1,9 +1,13 @@
 #include "app/containers/watcher_settings.h"
 
+#include <sys/stat.h>
+
+#include <cstdlib>
 #include <filesystem>
 
 #include "app/config/config.h"
 #include "app/containers/engine.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
 #include "runtime/host/own_container.h"
@@ -12,9 +16,25 @@
 #include "text/json_fields.h"
 
 namespace scrimp::app {
+namespace {
+
+/// A container's mount of a socket keeps the deleted file when the engine creates a new one. Our
+/// Compose files therefore also mount the host's /run, and pass the socket's path on the host.
+std::string with_stale_mount_replaced(const std::string& socket) {
+    const char* const variable = std::getenv("ENGINE_SOCKET");
+    std::string_view on_host = variable == nullptr ? "" : variable;
+    std::string_view mounted = socket;
+    skip(mounted, "unix://");
+    skip(on_host, "/var");
+    struct stat status{};
+    const bool is_stale = stat(std::string(mounted).c_str(), &status) == 0 && status.st_nlink == 0;
+    return is_stale && skip(on_host, "/run/") ? "/run/engine/host/" + std::string(on_host) : socket;
+}
+
+}  // namespace
 
 std::string WatcherSettings::engine() const {
-    return socket.empty() ? usual_engine_socket() : socket;
+    return with_stale_mount_replaced(socket.empty() ? usual_engine_socket() : socket);
 }
 
 ContainerHost WatcherSettings::host() const {

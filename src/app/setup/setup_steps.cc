@@ -260,8 +260,16 @@ Result<void> start_containers(const SetupChange& change, const CommandOptions& c
             command.report("containers",
                            "are served according to their labels; see: scrimplb apps");
             std::vector<std::string> closed;
+            std::vector<std::string> unapproved;
             for (const ContainerEntry& entry : read_container_file(path).containers) {
                 if (entry.is_unconfirmed) closed.push_back(entry.name);
+                if (entry.is_unapproved) unapproved.push_back(entry.name);
+            }
+            if (!unapproved.empty()) {
+                command.report(
+                    "note", "containers with only another proxy's labels are not served: " +
+                                shortened_list(unapproved) +
+                                ". To review and approve them, run: scrimplb containers " + role);
             }
             if (closed.empty()) return;
             CommandOptions::warn(

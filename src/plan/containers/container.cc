@@ -7,6 +7,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "plan/containers/caddyfile.h"
+#include "plan/containers/mistyped_labels.h"
 #include "text/json_fields.h"
 
 namespace scrimp::plan {
@@ -18,10 +19,16 @@ constexpr auto label_beginnings = std::to_array<std::string_view>(
      "env.cert_name", "env.external_https_port"});
 
 /// Other labels and variables may be large, or secret.
-void keep(Labels& labels, const std::string& key, std::string_view value) {
+void keep(Container& container, const std::string& key, std::string_view value) {
     const auto begins = [&key](std::string_view each) { return key.starts_with(each); };
-    if (std::ranges::any_of(label_beginnings, begins))
-        labels[key] = key.ends_with("_multiports") ? value : trimmed(value);
+    if (std::ranges::any_of(label_beginnings, begins)) {
+        container.labels[key] = key.ends_with("_multiports") ? value : trimmed(value);
+    } else if (const std::string intended = intended_label(key); !intended.empty()) {
+        std::string_view typed = key;
+        container.typo = skip(typed, "env.") ? "the environment variable " : "the label ";
+        container.typo.append(typed).append(" would be ignored; did you mean the label ");
+        container.typo.append(intended).append("?");
+    }
 }
 
 /// The members of an object; none of anything else.
@@ -35,8 +42,7 @@ void keep_labels(Container& container, const Json& config) {
     for (const auto& [key, value] : members_at(config, "Labels")) {
         // The last part of such a key is a user's name.
         const bool keeps_case = key.starts_with("caddy") && key.find("auth.") != std::string::npos;
-        keep(container.labels, keeps_case ? key : lower(trimmed(key)),
-             read_text(value).value_or(""));
+        keep(container, keeps_case ? key : lower(trimmed(key)), read_text(value).value_or(""));
     }
     container.snippets = snippets_in_labels(container.labels);
 }
@@ -51,8 +57,11 @@ ContainerNetwork read_network(const Json& inspected) {
     if (std::string_view owner = mode; skip(owner, "container:")) network.owner = owner;
     const Json& settings = value_at(inspected, "NetworkSettings");
     for (const auto& [name, each] : members_at(settings, "Networks")) {
-        if (const auto ip = parse_ip(string_at(each, "IPAddress")))
+        if (const auto ip = parse_ip(string_at(each, "IPAddress"))) {
             network.addresses[name] = ip->ip_text();
+            if (const std::string mac = string_at(each, "MacAddress"); !mac.empty())
+                network.mac_addresses.push_back(lower(mac));
+        }
         if (const auto ip = parse_ip(string_at(each, "GlobalIPv6Address")))
             network.ipv6_addresses.push_back(ip->ip_text());
     }
@@ -84,7 +93,8 @@ Container read_container(const Json& inspected) {
                         .exit_code = count_at(state, "ExitCode"),
                         .stop_signal = signal.is_number() ? signal.dump() : plain_text_of(signal),
                         .network = read_network(inspected),
-                        .swarm_service = plain_text_at(labels, "com.docker.swarm.service.id")};
+                        .swarm_service = plain_text_at(labels, "com.docker.swarm.service.id"),
+                        .process_id = count_at(state, "Pid")};
     for (const Json::object_t* ports :
          {&members_at(config, "ExposedPorts"),
           &members_at(value_at(inspected, "NetworkSettings"), "Ports")}) {
@@ -105,7 +115,7 @@ Container read_container(const Json& inspected) {
         const std::string variable = read_text(each).value_or("");
         std::string_view value = variable;
         const std::string name = lower(take_until(value, '='));
-        if (name != "virtual_env" && !value.empty()) keep(container.labels, "env." + name, value);
+        if (name != "virtual_env" && !value.empty()) keep(container, "env." + name, value);
     }
     return container;
 }

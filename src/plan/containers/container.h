@@ -30,6 +30,7 @@ struct ContainerNetwork {
     std::map<std::string, std::string> addresses{};  ///< By the name of the network.
     std::vector<std::string> ipv6_addresses{};
     PublishedPorts published{};
+    std::vector<std::string> mac_addresses{};  ///< Of the networks in `addresses`.
 };
 
 struct Container {
@@ -53,6 +54,10 @@ struct Container {
     ContainerNetwork network{};
     std::string swarm_service{};  ///< Its id, if the container is a task of Swarm.
     std::string fault{};          ///< Why its labels are not known.
+    std::string typo{};           ///< The error for a guard whose label has a misspelled prefix.
+    std::int64_t process_id = 0;  ///< In the engine's PID namespace; 0 unless it is running.
+    /// Its labels were discarded, because the operator has approved nothing in its project.
+    bool is_set_aside = false;
 
     [[nodiscard]] bool has_stopped() const { return status == "exited" || status == "stopped"; }
     /// Whether it takes port 80 or 443 of the machine while it runs.

@@ -135,19 +135,34 @@ void remove_inherited_http_options(ContainerSite& site, const Labels& common, co
     if (requests_path && !has_own_check) site.keys.erase("health-check");
 }
 
+bool has_domain_label(const Labels& labels) {
+    return labels.contains("domains") || labels.contains("domain");
+}
+
 }  // namespace
 
-ContainerSites sites_of(const Container& container, std::span<const Container> all) {
-    if (container.status == removed_status) return {};
+bool is_disabled(const Container& container) {
     const std::string enable = label_at(container.labels, "scrimplb.enable");
-    if (!enable.empty() && !is_label_true(enable)) return {};
+    return !enable.empty() && !is_label_true(enable);
+}
+
+bool has_only_foreign_sites(const Container& container, std::span<const Container> all) {
+    const std::map<std::string, Labels> own = own_labels(container.labels);
+    if (container.status == removed_status || own.size() > 1 || has_domain_label(own.at("")) ||
+        is_label_true(label_at(container.labels, "scrimplb.enable")))
+        return false;
+    const TranslatedSites sites = translated_sites(container, all);
+    return !sites || !sites->empty();
+}
+
+ContainerSites sites_of(const Container& container, std::span<const Container> all) {
+    if (container.status == removed_status || is_disabled(container)) return {};
     if (container.labels.empty() && !container.fault.empty()) return fail(container.fault);
     const std::map<std::string, Labels> own = own_labels(container.labels);
     const Labels& common = own.at("");
-    const bool has_domains = common.contains("domains") || common.contains("domain");
-    ContainerSites sites = has_domains      ? std::vector<ContainerSite>(1)
-                           : own.size() > 1 ? ContainerSites()
-                                            : foreign_sites(container, all);
+    ContainerSites sites = has_domain_label(common) ? std::vector<ContainerSite>(1)
+                           : own.size() > 1         ? ContainerSites()
+                                                    : foreign_sites(container, all);
     if (!sites) return sites;
     Result<void> added;
     const auto add = [&added](ContainerSite& site, const Labels& labels, bool is_first) {
@@ -173,6 +188,7 @@ ContainerSites sites_of(const Container& container, std::span<const Container> a
     }
     if (sites->empty() && !common.empty())
         return fail("scrimplb.domains is missing; add that label");
+    if (!sites->empty() && !container.typo.empty()) return fail(container.typo);
     return sites;
 }
 

@@ -30,6 +30,13 @@ using ContainerSites = Result<std::vector<ContainerSite>>;
 /// middlewares. The error begins with the label.
 [[nodiscard]] ContainerSites sites_of(const Container& container, std::span<const Container> all);
 
+/// Whether it has the label `scrimplb.enable=false`.
+[[nodiscard]] bool is_disabled(const Container& container);
+/// Whether only another proxy's labels ask for its sites, even if those labels are rejected or the
+/// container is disabled.
+[[nodiscard]] bool has_only_foreign_sites(const Container& container,
+                                          std::span<const Container> all);
+
 /// The port in the container, such as "80/tcp".
 [[nodiscard]] Result<std::string> inner_port(const ContainerSite& site, const Container& container);
 

@@ -37,6 +37,26 @@ TEST(ContainerLabels, describe_sites) {
                  {"scrimplb.allow=::1", "!scrimplb.domains is missing"}});
 }
 
+TEST(ContainerLabels, are_rejected_if_the_prefix_of_a_guard_is_mistyped) {
+    const std::string allow = "!did you mean the label scrimplb.allow?";
+    expect_rows(sites_of, describe_keys, "scrimplb.domains=a.org",
+                {{"scrimlb.allow=::1", allow},
+                 {"scrimp.allow=::1", allow},
+                 {"scrimp-lb.allow=::1", allow},
+                 {"scrimp.lb.allow=::1", allow},
+                 {"scrimplb_allow=::1", allow},
+                 {"scrimplballow=::1", allow},
+                 {"com.scrimplb.allow=::1", allow},
+                 {"Scrimplb.allow=::1", "!the environment variable scrimplb.allow"},
+                 {"scirmplb.basic_auth=a:1", "!scrimplb.basic-auth?"},
+                 {"scrimlb.forward-auth.application=sso", "!scrimplb.forward-auth.application?"},
+                 {"scrimlb.admin.deny=::1", "!scrimplb.admin.deny?"},
+                 {"scrimlb.enable=false", "!scrimplb.enable?"},
+                 {"treafik.http.routers.r.middlewares=a", "!traefik.http.routers.r.middlewares?"},
+                 {"scrimlb.hsts=off; scripts.allow=1; ofelia.enable=true", "domains=a.org"}});
+    expect_rows(sites_of, describe_keys, "", {{"scrimlb.allow=::1", ""}});
+}
+
 TEST(ContainerLabels, give_a_tcp_site_the_guards_but_no_other_http_options) {
     expect_rows(
         sites_of, describe_keys, "",

@@ -1,6 +1,7 @@
 #include "plan/containers/unknowns.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 #include <vector>
@@ -356,6 +357,22 @@ Unknown partly_guarded_unknown(const RulePlace& prefix) {
 
 bool has_foreign_labels(const Container& container, std::span<const Container> all) {
     return !foreign_hosts(container, all).empty();
+}
+
+std::vector<const Container*> old_proxies_of(const Container& container,
+                                             std::span<const Container> all) {
+    std::vector<const Container*> proxies;
+    for (const auto& [kind, hosts] : foreign_hosts(container, all))
+        std::ranges::copy(proxies_of_kind(kind, all), std::back_inserter(proxies));
+    return proxies;
+}
+
+bool share_foreign_host(const Container& one, const Container& other,
+                        std::span<const Container> all) {
+    std::map<ProxyKind, HostSet> others = foreign_hosts(other, all);
+    return std::ranges::any_of(foreign_hosts(one, all), [&others](const auto& each) {
+        return std::ranges::find_first_of(each.second, others[each.first]) != each.second.end();
+    });
 }
 
 }  // namespace scrimp::plan

@@ -7,6 +7,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "plan/containers/container.h"
 #include "plan/containers/rule.h"
@@ -22,6 +23,8 @@ struct Unknown {
         /// The old proxy or its configuration was not found. That is also true of a machine that
         /// never had one, so this counts only for containers that are known to be moving.
         Missing,
+        /// It is not known whether the operator wants the container to be public at all.
+        Unapproved,
     };
 
     Kind kind = Kind::Unread;
@@ -39,5 +42,13 @@ struct Unknown {
 
 /// Whether the container has labels or variables that give it a site in another proxy.
 [[nodiscard]] bool has_foreign_labels(const Container& container, std::span<const Container> all);
+
+/// The proxies in `all` that read the container's labels.
+[[nodiscard]] std::vector<const Container*> old_proxies_of(const Container& container,
+                                                           std::span<const Container> all);
+
+/// Whether the labels for other proxies give both containers the same host.
+[[nodiscard]] bool share_foreign_host(const Container& one, const Container& other,
+                                      std::span<const Container> all);
 
 }  // namespace scrimp::plan

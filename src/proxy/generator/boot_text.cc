@@ -27,14 +27,11 @@ std::vector<Endpoint> container_endpoints(const service::RoutingTable& table,
     return found;
 }
 
-Result<Rendered> render_for_boot(const Generator& generator, service::RoutingTable table,
-                                 const RenderOptions& options) {
-    const std::set<Endpoint> containers(options.container_endpoints.begin(),
-                                        options.container_endpoints.end());
+void withdraw_endpoints(service::RoutingTable& table, const std::set<Endpoint>& endpoints) {
     const Endpoint nowhere = *parse_endpoint("127.0.0.1:" + std::to_string(service::discard_port));
     const auto withdraw = [&](std::vector<service::Upstream>& upstreams) {
         const auto removed = std::erase_if(upstreams, [&](const service::Upstream& each) {
-            return containers.contains(each.endpoint);
+            return endpoints.contains(each.endpoint);
         });
         if (removed > 0 && upstreams.empty()) upstreams.push_back({"", nowhere});
     };
@@ -42,6 +39,12 @@ Result<Rendered> render_for_boot(const Generator& generator, service::RoutingTab
         withdraw(route.upstreams);
         withdraw(route.login_upstreams);
     }
+}
+
+Result<Rendered> render_for_boot(const Generator& generator, service::RoutingTable table,
+                                 const RenderOptions& options) {
+    withdraw_endpoints(table,
+                       {options.container_endpoints.begin(), options.container_endpoints.end()});
     return generator.render(table, options);
 }
 

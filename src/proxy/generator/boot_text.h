@@ -22,6 +22,9 @@ namespace scrimp::proxy {
                                                         const std::set<std::string>& applications,
                                                         const std::vector<Endpoint>& before);
 
+/// Removes the endpoints from all upstreams. A route that loses its last one refuses connections.
+void withdraw_endpoints(service::RoutingTable& table, const std::set<Endpoint>& endpoints);
+
 /// Renders the table without the addresses in RenderOptions::container_endpoints.
 [[nodiscard]] Result<Rendered> render_for_boot(const Generator& generator,
                                                service::RoutingTable table,

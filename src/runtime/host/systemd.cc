@@ -110,12 +110,13 @@ void hold_back_signals() {
     sigprocmask(SIG_BLOCK, &held, nullptr);
 }
 
-bool is_asked(int socket, std::chrono::seconds longest) {
+bool is_asked(int socket, std::chrono::nanoseconds longest) {
+    const auto whole = std::chrono::floor<std::chrono::seconds>(longest);
     sigset_t none;
     sigemptyset(&none);
     while (true) {
         pollfd file{.fd = socket, .events = POLLIN, .revents = 0};
-        const timespec patience{.tv_sec = longest.count(), .tv_nsec = 0};
+        const timespec patience{.tv_sec = whole.count(), .tv_nsec = (longest - whole).count()};
         const int ready = ppoll(&file, 1, &patience, &none);
         if (ready >= 0 || errno != EINTR) return ready > 0;
     }

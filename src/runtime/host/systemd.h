@@ -51,6 +51,6 @@ void hold_back_signals();
 
 /// Whether a connection arrives at `socket` within `longest`. Only while this waits can SIGTERM or
 /// SIGINT end the process.
-[[nodiscard]] bool is_asked(int socket, std::chrono::seconds longest);
+[[nodiscard]] bool is_asked(int socket, std::chrono::nanoseconds longest);
 
 }  // namespace scrimp::runtime
