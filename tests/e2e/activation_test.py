@@ -171,7 +171,7 @@ class WithoutRoot(HelperCase):
 
         self.cluster.add_backend("two").start()
         self.wait_answered("two")
-        self.assertIn(b"    keepalive_time 1m;\n", self.target())
+        self.assertIn(b"    keepalive_time 10s;\n", self.target())
 
     def test_a_generation_that_was_stored_without_a_note_can_be_rolled_back_to(self):
         socket_path = self.balancer.config["load-balancer-config"].pop("activation-socket")

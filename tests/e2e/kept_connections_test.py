@@ -25,9 +25,9 @@ class KeptConnections(CachedSiteCase):
         self.serve()
         slow = self.visits(self.connect())
         with ThreadPoolExecutor(1) as threads:
-            response = threads.submit(slow.get, "/?delay=65")
+            response = threads.submit(slow.get, "/?delay=15")
             early = self.connect()
-            wait_until(lambda: self.blog.received("/?delay=65"), 20, "the slow request has begun")
+            wait_until(lambda: self.blog.received("/?delay=15"), 20, "the slow request has begun")
             self.run_on(self.backend, "set", BLOG, "allow", "10.0.0.0/8")
             self.assertEqual(self.get("/").status, 403)
             kept = self.visits(early)
@@ -36,7 +36,7 @@ class KeptConnections(CachedSiteCase):
                 kept.get("/")
                 return kept.has_ended
 
-            wait_until(has_ended, 90, "nginx asks for a new connection", 1)
+            wait_until(has_ended, 40, "nginx asks for a new connection", 1)
             self.assertEqual(response.result(), b"v1 for anybody")
 
 

@@ -14,8 +14,9 @@
 
 namespace scrimp::proxy {
 
-/// The lifetime of TLS connections where they could otherwise outlive a reload.
-inline constexpr std::chrono::minutes nginx_connection_lifetime{1};
+/// The lifetime of TLS connections where they could otherwise outlive a reload. A busy client
+/// repeats its TLS handshake at this interval.
+inline constexpr std::chrono::seconds nginx_connection_lifetime{10};
 
 struct NginxHttp {
     bool limits_bodies = false;       ///< client_max_body_size.

@@ -153,7 +153,7 @@ void write_connection_lifetime(Text& text, const RenderOptions& options) {
         // A shorter time in the http block is copied, so that its removal cannot lift the limit.
         const auto shorter = nginx_http(options).short_lifetime;
         text.line(shorter ? fmt::format("keepalive_time {}ms;", shorter->count())
-                          : fmt::format("keepalive_time {}m;", nginx_connection_lifetime.count()));
+                          : fmt::format("keepalive_time {}s;", nginx_connection_lifetime.count()));
     }
 }
 

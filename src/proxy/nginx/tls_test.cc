@@ -379,15 +379,15 @@ TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
           std::pair(1'027'004U, false)}) {
         options.proxy_version = version;
         const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
-        EXPECT_EQ(text.find("    keepalive_time 1m;\n") != std::string::npos, renews) << version;
+        EXPECT_EQ(text.find("    keepalive_time 10s;\n") != std::string::npos, renews) << version;
     }
 }
 
 TEST(NginxTls, copies_only_a_shorter_connection_lifetime_of_the_operator) {
     auto options = options_with({});
     options.proxy_version = 1'022'001;
-    for (const auto& [seconds, line] : {std::pair(30, "    keepalive_time 30000ms;\n"),
-                                        std::pair(3600, "    keepalive_time 1m;\n")}) {
+    for (const auto& [seconds, line] : {std::pair(5, "    keepalive_time 5000ms;\n"),
+                                        std::pair(3600, "    keepalive_time 10s;\n")}) {
         options.learned = nginx_http_sentence({.short_lifetime = std::chrono::seconds{seconds}});
         const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
         EXPECT_NE(text.find(line), std::string::npos) << line;

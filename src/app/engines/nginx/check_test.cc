@@ -404,11 +404,11 @@ TEST_F(CheckNginx, says_what_the_http_block_sets_if_the_candidate_was_made_for_a
 TEST_F(CheckNginx, reports_a_connection_lifetime_only_if_it_is_shorter_than_ours) {
     write("conf.d/.lb.conf.candidate", good);
     const std::string sets = "The http block of nginx sets: keepalive_time in ms ";
-    const std::vector<std::pair<std::string, std::string>> reports = {{"30s", sets + "30000\n"},
-                                                                      {"59", sets + "59000\n"},
+    const std::vector<std::pair<std::string, std::string>> reports = {{"5s", sets + "5000\n"},
+                                                                      {"9", sets + "9000\n"},
                                                                       {"500ms", sets + "500\n"},
-                                                                      {"1m", ""},
-                                                                      {"61", ""},
+                                                                      {"10s", ""},
+                                                                      {"11", ""},
                                                                       {"1m1s", ""},
                                                                       {"1h", ""},
                                                                       {"1d", ""}};
