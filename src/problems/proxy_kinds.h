@@ -87,11 +87,19 @@ inline constexpr ProblemKind balancer_silent{
     "configuration. Run `systemctl status scrimplb` on the balancer. If the machine is gone for "
     "good, run `scrimplb force-leave NAME`."};
 
+inline constexpr ProblemKind connections_not_closed{
+    "connections-not-closed", ProblemSeverity::Warning,
+    "Visitors who were locked out may still be connected",
+    "You have tightened a site's guards or removed the site, but connections from before that "
+    "change are still open. Either the balancer lacks the privileges to close them, or it cannot "
+    "tell them from ordinary requests. Restart the application to close them. A balancer needs the "
+    "root helper or `CAP_NET_ADMIN` to close connections, and a container needs `NET_ADMIN`."};
+
 inline constexpr std::array proxy_kinds{
-    &proxy_not_running,  &proxy_replaced,      &firewall_blocks_port,
-    &port_unreachable,   &port_in_use,         &proxy_rejects_site,
-    &proxy_check_failed, &proxy_reload_failed, &proxy_config_not_written,
-    &config_pinned,      &change_pending,      &change_not_stored,
-    &balancer_silent};
+    &proxy_not_running,  &proxy_replaced,        &firewall_blocks_port,
+    &port_unreachable,   &port_in_use,           &proxy_rejects_site,
+    &proxy_check_failed, &proxy_reload_failed,   &proxy_config_not_written,
+    &config_pinned,      &change_pending,        &change_not_stored,
+    &balancer_silent,    &connections_not_closed};
 
 }  // namespace scrimp::problems

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 14> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 15> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -34,7 +34,8 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 14> verb_names
      {"limit", ActivationVerb::Limit},
      {"disconnect", ActivationVerb::Disconnect},
      {"reclaim", ActivationVerb::Reclaim},
-     {"firewall", ActivationVerb::Firewall}}};
+     {"firewall", ActivationVerb::Firewall},
+     {"sweep", ActivationVerb::Sweep}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},

@@ -14,6 +14,7 @@
 //   scrimplb 1 rotate 0          rotate the proxy's logs, if they are too large
 //   scrimplb 1 limit 0           report a limit on connections that the proxy has just reached
 //   scrimplb 1 disconnect BYTES  close the proxy's connections to the upstream at this address
+//   scrimplb 1 sweep BYTES       close the proxy's long-lived connections of this ConnectionSweep
 //   scrimplb 1 reclaim 0         end the proxy's oldest workers, if a reload lacks memory
 //   scrimplb 1 firewall BYTES    report which ports in these admin::FirewallRules are closed
 //
@@ -58,6 +59,7 @@ enum class ActivationVerb : std::uint8_t {
     Disconnect,
     Reclaim,
     Firewall,
+    Sweep,
 };
 
 struct ActivationHead {

@@ -70,7 +70,7 @@ ActivationAnswer Installer::act(ActivationVerb verb, const std::string& text) {
     };
     using enum ActivationVerb;
     if (verb == Sites || verb == Logs || verb == Rotate || verb == Limit || verb == Disconnect ||
-        verb == Reclaim || verb == Firewall)
+        verb == Reclaim || verb == Firewall || verb == Sweep)
         return answer_with(settings_.files.answer(verb, text));
     if (verb == Certificates || verb == Request || verb == Store)
         return answer_with(serve_certificates(certificates_, verb, text));

@@ -33,12 +33,14 @@ Result<std::unique_ptr<Balancer>> Balancer::open(
     facts.remembers_members = remembered.has_value();
     facts.routing = routing;
     const bool needs_record = facts.guard_record.empty() || facts.is_record_outdated;
+    const std::string guard_record = facts.guard_record;
     service::BalancerStart start(runtime::unix_seconds(), std::move(facts));
     const service::RoutingTable served = start.take_served_table();
 
     std::unique_ptr<Balancer> balancer(new Balancer(loop, files, config, budget, rollout, *found,
                                                     readers, std::move(history), std::move(start)));
     balancer->openings_.begin(served);
+    balancer->lockouts_.begin(guard_record);
     balancer->proxy_.begin(served, needs_record);
     balancer->routes_.restore(remembered.value_or(std::vector<service::SnapshotMember>()),
                               known_at);
@@ -60,6 +62,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
     : history_(std::move(history)),
       openings_(budget),
       request_log_(loop, config),
+      lockouts_(loop, files, request_log_.thread(), config, *history_),
       routes_(loop, files, request_log_.thread(), config, budget, std::move(start),
               registry_hooks()),
       proxy_(loop, config, rollout, found, readers, registry(), *history_, budget, proxy_hooks()),
@@ -96,6 +99,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
     const auto ended = [this](const proxy::RolloutEnded& end, bool is_accepted) {
         if (is_accepted && !proxy_.rollout().serves_pinned)
             routes_.monitor().handle_served(end.revision);
+        if (is_accepted) lockouts_.handle_served(proxy_, registry());
         deliveries_.handle_ended(end, is_accepted);
         listeners_.sites_changed();
         handle_moved();
@@ -114,12 +118,14 @@ void Balancer::apply(const Config& config) {
 
 void Balancer::handle_moved() {
     routes_.touch_upstreams();
+    lockouts_.handle_registry(registry());
     listeners_.moved();
     deliveries_.handle_moved();
 }
 
 void Balancer::stop(std::function<void()> then) {
     traffic_.close();
+    lockouts_.stop();
     proxy_.stop(std::move(then));
 }
 
@@ -127,7 +133,7 @@ std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all;
     for (std::vector<Problem> part :
          {proxy_.problems(), generations_.problems(), routes_.problems(), folders_.problems(),
-          connection_limit_.problems()})
+          connection_limit_.problems(), lockouts_.problems()})
         std::ranges::move(part, std::back_inserter(all));
     return all;
 }

@@ -16,6 +16,7 @@
 #include "app/balancer/deliveries.h"
 #include "app/balancer/folder_watch.h"
 #include "app/balancer/generations.h"
+#include "app/balancer/lockout_driver.h"
 #include "app/balancer/opening_log.h"
 #include "app/balancer/proxy_driver.h"
 #include "app/balancer/registry_driver.h"
@@ -80,6 +81,7 @@ class Balancer {
     std::unique_ptr<ConfigHistory> history_;
     OpeningLog openings_;
     RequestLog request_log_;
+    LockoutDriver lockouts_;
     RegistryDriver routes_;
     ProxyDriver proxy_;
     Deliveries deliveries_;

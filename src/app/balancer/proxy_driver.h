@@ -78,6 +78,7 @@ class ProxyDriver {
     /// Returns null if it is unknown. The routes of a generation from the history have no
     /// upstreams.
     [[nodiscard]] const service::RoutingTable* served_table() const { return served_table_.get(); }
+    [[nodiscard]] const auto& shared_served_table() const { return served_table_; }
     /// Returns the applications that the proxy did not accept in the latest successful rollout.
     [[nodiscard]] const std::vector<proxy::LeftOut>& left_out() const { return left_out_; }
     /// Returns proxy::handshake_samples_in() the configuration that was activated last.

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "app/balancer/logrotate_rules.h"
+#include "app/balancer/rollout_setup.h"
 #include "app/engines/common/firewall.h"
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
@@ -75,6 +76,9 @@ ProxyFiles::ProxyFiles(const Config& config)
     : engine_(config.load_balancer_config.generator_target.empty() ? nullptr : engine_of(config)),
       paths_(engine_ == nullptr ? CheckRequest{} : engine_->paths(config)),
       web_(config.load_balancer_config.render),
+      swept_{.program = paths_.program,
+             .marks_long_lived = generator_of(config).marks_long_lived,
+             .reloads_in_place = engine_ != nullptr && engine_->traits().reloads_in_place},
       helper_(config.load_balancer_config.rollout.activation_socket) {}
 
 Result<std::string> ProxyFiles::ask(ActivationVerb verb, const std::string& text) const {
@@ -167,6 +171,18 @@ Result<std::size_t> ProxyFiles::disconnect(const Endpoint& upstream) const {
     });
 }
 
+Result<SweepResult> ProxyFiles::sweep(const ConnectionSweep& sweep) const {
+    if (helper_.empty() || !is_target_in_use(sweep.target)) return sweep_connections(sweep, swept_);
+    auto swept = ask(ActivationVerb::Sweep, json_text(struct_json(sweep)))
+                     .and_then(parse_struct<SweepResult>);
+    if (swept) return swept;
+    // A helper that is stopped or too old is a problem only if there is something to close.
+    return sweep_connections(sweep, swept_).map([](SweepResult own) {
+        if (!own.error.empty()) own.error = "the root helper is not running or is out of date";
+        return own;
+    });
+}
+
 Result<void> ProxyFiles::reclaim_memory() const {
     if (helper_.empty()) return engine_->reclaim_memory(web_.http_port);
     return ask(ActivationVerb::Reclaim, "").map([](const auto&) {});
@@ -231,6 +247,11 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
         if (!upstream) return fail("the upstream must be an IP address with a port");
         return runtime::destroy_outgoing_connections(*upstream, socket_inodes_of(paths_.program))
             .map([](std::size_t count) { return std::to_string(count); });
+    }
+    if (verb == ActivationVerb::Sweep) {
+        return parse_struct<ConnectionSweep>(text)
+            .and_then([this](const auto& sweep) { return sweep_connections(sweep, swept_); })
+            .map([](const SweepResult& result) { return json_text(struct_json(result)); });
     }
     if (verb == ActivationVerb::Reclaim)
         return engine_->reclaim_memory(web_.http_port).map([] { return std::string(); });

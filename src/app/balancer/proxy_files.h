@@ -8,6 +8,7 @@
 
 #include "admin/reach/findings.h"
 #include "app/activation/protocol.h"
+#include "app/balancer/connection_sweep.h"
 #include "app/engines/common/engine.h"
 
 namespace scrimp::app {
@@ -26,6 +27,8 @@ class ProxyFiles {
 
     /// Closes the connections to an upstream, and returns their number.
     [[nodiscard]] Result<std::size_t> disconnect(const Endpoint& upstream) const;
+    /// See sweep_connections().
+    [[nodiscard]] Result<SweepResult> sweep(const ConnectionSweep& sweep) const;
     /// See Engine::reclaim_memory().
     [[nodiscard]] Result<void> reclaim_memory() const;
 
@@ -36,7 +39,7 @@ class ProxyFiles {
     /// See read_firewall().
     [[nodiscard]] Result<admin::FirewallRules> firewall(const admin::FirewallRules& ports) const;
 
-    /// The helper's answer to Sites, Logs, Rotate, Limit, Disconnect, Reclaim or Firewall.
+    /// The helper's answer to Sites, Logs, Rotate, Limit, Disconnect, Sweep, Reclaim or Firewall.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
 
   private:
@@ -47,6 +50,7 @@ class ProxyFiles {
     const Engine* engine_;  ///< Null if no known proxy is configured.
     CheckRequest paths_;
     proxy::RenderOptions web_;
+    SweptProxy swept_;
     std::string helper_;  ///< Its socket; empty: there is none.
 };
 

@@ -110,6 +110,7 @@ struct Rollout::State {
     std::array<std::uint64_t, verdicts_count> verdicts{};
     std::string failure{};
     FailureCause cause{};
+    Instant ended_begun_at{};  ///< See RolloutView::begun_at.
 };
 
 /// Whether the latest table is a change of that `kind` to the served routes or the attempt's.
@@ -274,6 +275,7 @@ void Rollout::State::end(Instant now, const Ended& ended) {
     Attempt attempt = *std::move(context.attempt);
     become_idle();
     is_urgent = has_replaced = false;
+    ended_begun_at = attempt.begun_at;
     ++verdicts[static_cast<std::size_t>(ended.verdict)];
     context.culprits.end_search();
     context.worker_wait.reset();  // The next rollout may wait the full time again.
@@ -462,6 +464,7 @@ RolloutView Rollout::view() const {
     view.ended = state.verdicts;
     view.failure = state.failure;
     view.cause = state.cause;
+    view.begun_at = state.ended_begun_at;
     return view;
 }
 

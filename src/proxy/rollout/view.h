@@ -96,6 +96,8 @@ struct RolloutView {
     bool is_rechecking = false;  ///< The rollout that handle_recheck() asked for has not ended.
     FailureCause cause{};        ///< Classifies `failure`.
     std::string balancer{};      ///< See RolloutConfig::node_name.
+    /// When the latest rollout that has ended began. Its workers started later than that.
+    Instant begun_at{};
 };
 
 }  // namespace scrimp::proxy

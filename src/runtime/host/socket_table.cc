@@ -35,6 +35,9 @@ constexpr std::uint32_t waiting_states =
     1U << TCP_ESTABLISHED | 1U << TCP_SYN_SENT | 1U << TCP_FIN_WAIT1 | 1U << TCP_FIN_WAIT2 |
     1U << TCP_CLOSE_WAIT | 1U << TCP_LAST_ACK | 1U << TCP_CLOSING;
 
+/// The value of idiag_timer for a socket that waits to send a keepalive probe.
+constexpr std::uint8_t keepalive_timer = 2;
+
 struct Request {
     nlmsghdr header{};
     inet_diag_req_v2 body{};
@@ -127,7 +130,20 @@ bool is_bound_to(nlmsghdr* header, const std::string& path, std::optional<std::u
     return false;
 }
 
-Result<std::size_t> count_unix_sockets(const std::string& path, unsigned state) {
+/// Returns the inode of the socket at the other end, or 0.
+std::uint32_t unix_peer_in(nlmsghdr* header) {
+    auto* attribute =
+        reinterpret_cast<rtattr*>(static_cast<unix_diag_msg*>(NLMSG_DATA(header)) + 1);
+    auto left = static_cast<unsigned>(header->nlmsg_len - NLMSG_LENGTH(sizeof(unix_diag_msg)));
+    for (; RTA_OK(attribute, left); attribute = RTA_NEXT(attribute, left)) {
+        if (attribute->rta_type == UNIX_DIAG_PEER)
+            return *static_cast<const std::uint32_t*>(RTA_DATA(attribute));
+    }
+    return 0;
+}
+
+/// Returns unix_peer_in() each socket that is bound to `path` and has this state.
+Result<std::vector<std::uint32_t>> unix_peers(const std::string& path, unsigned state) {
     struct {
         nlmsghdr header{};
         unix_diag_req body{};
@@ -136,15 +152,19 @@ Result<std::size_t> count_unix_sockets(const std::string& path, unsigned state) 
     request.header.nlmsg_len = sizeof request;
     request.body.sdiag_family = AF_UNIX;
     request.body.udiag_states = 1U << state;
-    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS;
+    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS | UDIAG_SHOW_PEER;
     struct stat file{};
     std::optional<std::uint32_t> inode;
     if (stat(path.c_str(), &file) == 0) inode = static_cast<std::uint32_t>(file.st_ino);
-    std::size_t count = 0;
+    std::vector<std::uint32_t> peers;
     const auto take = [&](nlmsghdr* header) {
-        if (is_bound_to(header, path, inode)) ++count;
+        if (is_bound_to(header, path, inode)) peers.push_back(unix_peer_in(header));
     };
-    return for_each_socket(Socket(), request, take).map([&count] { return count; });
+    return for_each_socket(Socket(), request, take).map([&peers] { return std::move(peers); });
+}
+
+Result<std::size_t> count_unix_sockets(const std::string& path, unsigned state) {
+    return unix_peers(path, state).map([](const auto& peers) { return peers.size(); });
 }
 
 Request connections_request(const Endpoint& to) {
@@ -168,7 +188,8 @@ struct TcpInfo {
     std::uint32_t last_data_sent;
     std::uint32_t last_ack_sent;
     std::uint32_t last_data_recv;
-    std::array<std::byte, 72> unused_metrics;
+    std::uint32_t last_ack_recv;
+    std::array<std::byte, 68> unused_metrics;
     std::uint64_t bytes_received;
     std::array<std::byte, 20> unused_counters;
     std::uint32_t data_segs_out;
@@ -189,7 +210,6 @@ TcpInfo tcp_info_in(nlmsghdr* header) {
 }
 
 bool is_long_lived(const inet_diag_msg* message, const TcpInfo& info, LongLived sign) {
-    constexpr std::uint8_t keepalive_timer = 2;
     constexpr std::uint32_t silent_milliseconds = 5000;
     if (info.bytes_received == 0) return false;  // The response has not begun.
     if (sign == LongLived::HasKeepalive) return message->idiag_timer == keepalive_timer;
@@ -278,6 +298,38 @@ Result<ConnectionCounts> classify_connections(const Endpoint& to, LongLived sign
 
 Result<std::size_t> count_unix_connections(const std::string& path) {
     return count_unix_sockets(path, TCP_ESTABLISHED);
+}
+
+Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to) {
+    using std::chrono::milliseconds;
+    Request request = connections_request(to);
+    request.body.idiag_ext = 1U << (INET_DIAG_INFO - 1);
+    std::vector<OutgoingConnection> all;
+    const auto take = [&](nlmsghdr* header) {
+        const auto* const message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+        if (!leads_to(*message, to) || message->idiag_inode == 0) return;
+        const TcpInfo info = tcp_info_in(header);
+        all.push_back({.inode = message->idiag_inode,
+                       .user = message->idiag_uid,
+                       .has_unread_data = message->idiag_rqueue > 0,
+                       .bytes_received = info.bytes_received,
+                       .since_sent = milliseconds(info.last_data_sent),
+                       .since_received = milliseconds(info.last_data_recv),
+                       .since_acknowledged = milliseconds(info.last_ack_recv)});
+        if (message->idiag_timer == 0 || message->idiag_timer == keepalive_timer)
+            all.back().has_keepalive = message->idiag_timer == keepalive_timer;
+    };
+    return for_each_socket(Socket(), request, take).map([&all] { return std::move(all); });
+}
+
+Result<std::vector<OutgoingConnection>> list_unix_connections(const std::string& path) {
+    return unix_peers(path, TCP_ESTABLISHED).map([](const auto& peers) {
+        std::vector<OutgoingConnection> all;
+        for (const std::uint32_t inode : peers) {
+            if (inode != 0) all.push_back({.inode = inode});
+        }
+        return all;
+    });
 }
 
 bool has_unix_listener(const std::string& path) {

@@ -3,12 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/endpoint.h"
 #include "base/result.h"
+#include "base/time.h"
 
 namespace scrimp::runtime {
 
@@ -40,6 +42,23 @@ struct ConnectionCounts {
 /// The connections of this network namespace to the Unix socket at `path`, whether the server has
 /// accepted them or not.
 [[nodiscard]] Result<std::size_t> count_unix_connections(const std::string& path);
+
+/// The client's side of a connection. For a Unix socket, the kernel reports only the inode.
+struct OutgoingConnection {
+    std::uint32_t inode = 0;
+    std::optional<std::uint32_t> user{};
+    std::optional<bool> has_keepalive{};  ///< Unknown while another of TCP's timers is running.
+    bool has_unread_data = false;
+    std::uint64_t bytes_received = 0;
+    Duration since_sent{};
+    Duration since_received{};
+    Duration since_acknowledged{};
+};
+/// Returns the connections to `to` that a process still holds, including half-closed ones.
+[[nodiscard]] Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to);
+/// Returns the connections to the Unix socket at `path` that the server has accepted.
+[[nodiscard]] Result<std::vector<OutgoingConnection>> list_unix_connections(
+    const std::string& path);
 
 /// Whether a process is known to listen on the Unix socket at `path`. One in another network
 /// namespace is found only if this process may connect to it.

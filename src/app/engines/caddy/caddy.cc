@@ -31,7 +31,8 @@ Example:
   scrimplb check-caddy new.json /etc/caddy/scrimplb.json
 )",
     .reads_as_own_user = true,
-    .request_log = "/var/log/caddy/scrimplb-requests.log"};
+    .request_log = "/var/log/caddy/scrimplb-requests.log",
+    .reloads_in_place = true};
 
 std::optional<admin::LoggedRequest> read_caddy_error(std::string_view line) {
     const Json entry = admin::parse_log_line(line);

@@ -91,6 +91,7 @@ struct EngineTraits {
     bool starts_without_workers = false;
     std::string_view request_log = {};  ///< The `access-log` that `scrimplb setup` writes.
     bool needs_log_rotation = false;    ///< Whether nothing else limits the size of that log.
+    bool reloads_in_place = false;      ///< Whether a reload starts no new process.
 };
 
 class Engine {

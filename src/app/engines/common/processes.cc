@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "base/ascii.h"
-#include "base/lines.h"
+#include "runtime/host/process_sockets.h"
 
 namespace scrimp::app {
 namespace {
@@ -67,14 +67,9 @@ std::vector<std::string> command_line_of(const fs::path& process) {
 std::set<std::uint32_t> socket_inodes_of(const std::string& program) {
     std::set<std::uint32_t> inodes;
     for (const fs::path& process : find_processes(program)) {
-        std::error_code gone;  // Processes end and close their sockets at any time.
-        for (fs::directory_iterator at(process / "fd", gone), end; at != end; at.increment(gone)) {
-            const std::string link = fs::read_symlink(at->path(), gone);
-            std::string_view rest = link;
-            if (!skip(rest, "socket:[")) continue;
-            if (const auto inode = ascii::parse_integer<std::uint32_t>(take_until(rest, ']')))
-                inodes.insert(*inode);
-        }
+        const auto sockets = runtime::sockets_of_process(process);
+        if (!sockets) continue;
+        for (const auto& [inode, held] : *sockets) inodes.insert(inode);
     }
     return inodes;
 }

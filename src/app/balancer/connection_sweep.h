@@ -1,0 +1,60 @@
+// Closes the long-lived connections that the proxy has opened to one target before a lockout.
+//
+// nginx and HAProxy leave such connections to their old workers, so the worker's start time
+// identifies them. Caddy has only one process, and a node without root cannot see which process
+// holds a socket. In these cases, they are the connections that the first sweep has found.
+//
+// The kernel does not know a connection's site, so sites with the same target are swept together.
+// Every call blocks. The root helper runs sweeps for the node, and closes only outgoing connections
+// of the proxy, whatever the node asks for.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "service/routing/lockouts.h"
+
+namespace scrimp {
+class StructFields;
+}
+
+namespace scrimp::app {
+
+/// Times are milliseconds since the machine has booted.
+struct ConnectionSweep {
+    service::SiteTarget target{};
+    std::uint64_t started_by = 0;  ///< Workers that started later are not affected.
+    std::uint64_t locked_at = 0;   ///< When the proxy confirmed the lockout.
+    /// SweepResult::remaining of the previous sweep, if there was one.
+    std::optional<std::vector<std::uint32_t>> sockets{};
+};
+
+struct SweepResult {
+    std::size_t closed = 0;
+    std::vector<std::uint32_t> remaining{};  ///< The inodes of old connections that are still open.
+    std::string error{};                     ///< Why a long-lived connection is still open.
+};
+
+struct SweptProxy {
+    std::string program;  ///< Empty if the proxy is unknown. Nothing is closed then.
+    bool marks_long_lived = false;
+    bool reloads_in_place = false;
+};
+
+void visit_fields(StructFields& json, ConnectionSweep& sweep);
+void visit_fields(StructFields& json, SweepResult& result);
+
+[[nodiscard]] std::uint64_t milliseconds_since_boot();
+
+/// Returns true if any process has a connection to the target, or if that is unknown.
+[[nodiscard]] bool is_target_in_use(const service::SiteTarget& target);
+
+/// Fails if the target is invalid, or if the kernel does not list its sockets.
+[[nodiscard]] Result<SweepResult> sweep_connections(const ConnectionSweep& sweep,
+                                                    const SweptProxy& proxy);
+
+}  // namespace scrimp::app
