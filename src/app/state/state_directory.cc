@@ -45,7 +45,7 @@ std::vector<std::string> rewritten_state_files(const std::string& directory,
     std::vector<std::string> paths;
     for (const char* const name :
          {"members.json", "maintenance.json", "offline.json", "decisions.json", "outage.json",
-          "checks.json", "alerts.json", "files.json"})
+          "checks.json", "alerts.json", "files.json", "lockouts.json"})
         paths.push_back(state_file_path(directory, node, name));
     paths.push_back(state_file_path(directory, node, "public-members"));
     for (const char* const name :
