@@ -37,19 +37,26 @@ Result<std::string> make_check(std::string_view request) {
     auto body = base64_decode(asked->body);
     if (!body) return tl::unexpected(body.error());
     const bool has_body = !body->empty();
+    const bool verifies = !asked->ca_file.empty();
     HttpClient client(timeout + time_beyond);
     const auto response = client.send({.method = has_body ? "POST" : "GET",
                                        .url = asked->url,
                                        .headers = headers_in(*asked),
                                        .body = *std::move(body),
+                                       .ca_file = asked->ca_file,
                                        .connect_to = asked->to,
                                        .target = asked->target,
-                                       .trusts_anybody = true,
+                                       .trusts_anybody = !verifies,
+                                       .verifies_like_proxy = verifies,
                                        .head_only = !has_body,
                                        .connects_only = asked->target.empty(),
-                                       .http2 = has_body,
+                                       // A gRPC server may reject a handshake without HTTP/2.
+                                       .http2 = has_body || (verifies && asked->target.empty()),
                                        .direct = true,
+                                       .sends_proxy_protocol = asked->proxy_protocol,
                                        .connect_timeout = timeout + time_beyond});
+    if (const std::string& error = client.certificate_error(); !error.empty())
+        return fail(std::string(service::reason::untrusted) + ": " + error);
     if (!response) return tl::unexpected(response.error());
     std::string head = "HTTP/1.1 " + std::to_string(response->status) + "\r\n";
     for (const auto& [name, value] : response->headers) {

@@ -199,6 +199,10 @@ void set_place(CURL* curl, const HttpRequest& request, const curl_slist* connect
     if (request.http2) {
         set(curl, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_2TLS));
     }
+    if (request.verifies_like_proxy) {
+        set(curl, CURLOPT_CAPATH, static_cast<const char*>(nullptr));
+        set(curl, CURLOPT_SSL_OPTIONS, long{CURLSSLOPT_NO_PARTIALCHAIN});
+    }
     if (!request.trusts_anybody) return;
     set(curl, CURLOPT_SSL_VERIFYPEER, 0L);
     set(curl, CURLOPT_SSL_VERIFYHOST, 0L);
@@ -276,6 +280,7 @@ struct HttpClient::State {
     Easy easy{};
     bool connected = false;
     bool has_timeout_key = false;
+    std::string certificate_error{};
 };
 
 HttpClient::HttpClient(Duration budget, TimeLimit limit) : state_(std::make_unique<State>()) {
@@ -297,6 +302,10 @@ Duration HttpClient::remaining() const {
 
 void HttpClient::sleep(Duration pause) const {
     std::this_thread::sleep_for(std::min(pause, remaining()));
+}
+
+const std::string& HttpClient::certificate_error() const {
+    return state_->certificate_error;
 }
 
 bool HttpClient::connected() const {
@@ -358,6 +367,7 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     long local_port = 0;
     (void)curl_easy_getinfo(curl, CURLINFO_LOCAL_PORT, &local_port);
     state_->connected = local_port > 0;
+    state_->certificate_error = code == CURLE_PEER_FAILED_VERIFICATION ? detail.data() : "";
     if (reception.too_large) {
         return fail("the answer of " + site_of(request.url) + " is larger than " +
                     std::to_string(request.response_bytes_max) +

@@ -60,9 +60,12 @@ struct HttpRequest {
     /// As it stands in the request, instead of the path of `url`.
     std::string target{};
     bool trusts_anybody = false;  ///< Any certificate will do.
-    bool head_only = false;       ///< The body is not waited for.
-    bool connects_only = false;   ///< No request follows the TLS handshake.
-    bool http2 = false;           ///< If the server agrees to it in TLS.
+    /// Trusts only complete chains to `ca_file`, as the proxies do. libcurl would also accept the
+    /// system's CA directory, and an intermediate certificate as the end of a chain.
+    bool verifies_like_proxy = false;
+    bool head_only = false;      ///< The body is not waited for.
+    bool connects_only = false;  ///< No request follows the TLS handshake.
+    bool http2 = false;          ///< If the server agrees to it in TLS.
     /// Past any proxy: for metadata services and other neighbours.
     bool direct = false;
     std::optional<Family> family{};  ///< Of the connection; nullopt: either.
@@ -101,6 +104,9 @@ class HttpClient {
 
     /// Whether the last send() got as far as a connection, however it ended.
     [[nodiscard]] bool connected() const;
+
+    /// Why the last send() rejected the server's certificate. Empty if it did not.
+    [[nodiscard]] const std::string& certificate_error() const;
 
     /// What is left of the budget; zero or more.
     [[nodiscard]] Duration remaining() const;

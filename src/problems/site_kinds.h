@@ -36,6 +36,13 @@ inline constexpr ProblemKind app_tls_failed{
     "The site is configured to connect to the application over HTTPS. If the application uses "
     "plain HTTP, run `scrimplb set SITE protocol http`."};
 
+inline constexpr ProblemKind app_untrusted{
+    "app-untrusted", ProblemSeverity::Error, "The application's certificate is not trusted",
+    "The balancer verifies this target, and its certificate has expired, is for another name, or "
+    "is not from an authority in `backend-ca-location`. Another server may have taken over the "
+    "address, so the proxy sends it no requests. Renew the certificate, or correct the target. To "
+    "accept any certificate, run `scrimplb set SITE verify-backend false`."};
+
 inline constexpr ProblemKind app_errors{
     "app-errors", ProblemSeverity::Error, "The application responds with server errors",
     "In the last minute, many requests failed or received a 5xx status. The application's log "
@@ -146,11 +153,13 @@ inline constexpr ProblemKind balancers_differ{
     "should serve the site without that guard, set the guard to `null` there."};
 
 inline constexpr ProblemKind auth_allows_everyone{
-    "auth-allows-everyone", ProblemSeverity::Warning,
+    "auth-allows-everyone", ProblemSeverity::Error,
     "The authentication service allows anonymous requests",
-    "The path in `forward-auth` accepts a request without credentials, so the site is public. Use "
-    "the path at which the service verifies requests, such as `/api/authz/forward-auth` for "
-    "Authelia, or change the service's rules."};
+    "The path in `forward-auth` accepts a request without credentials, so the balancers close the "
+    "site until the service rejects such requests again. Use the path at which the service "
+    "verifies requests, such as `/api/authz/forward-auth` for Authelia, or change the service's "
+    "rules. If the front page is public on purpose, name a page that is not: `scrimplb set SITE "
+    "auth-check /admin`."};
 
 inline constexpr ProblemKind standby_active{
     "standby-active", ProblemSeverity::Warning, "The standby is serving the site",
@@ -178,6 +187,7 @@ inline constexpr std::array site_kinds{
     &folder_missing,    &folder_unreadable,    &dns_record_lost,      &site_without_backend,
     &site_drained,      &site_conflict,        &site_not_allowed,     &site_rejected,
     &guards_differ,     &auth_allows_everyone, &standby_active,       &standby_down,
-    &maintenance,       &option_superseded,    &option_conflict,      &balancers_differ};
+    &maintenance,       &option_superseded,    &option_conflict,      &balancers_differ,
+    &app_untrusted};
 
 }  // namespace scrimp::problems

@@ -79,6 +79,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {concurrency_limit, {"20"}},
         {backend_keepalive, {"false"}},
         {underscore_headers, {"true"}},
+        {auth_check, {R"("/admin")", R"("off")"}},
         {cache, {"true"}},
         {cache_lifetime, {R"("10s")"}},
         {cors_origins, {R"(["https://b.example"])", R"(["*"])"}},

@@ -113,7 +113,7 @@ TEST_P(InputNote, proves_logins_with_and_without_their_note) {
     table_.routes.push_back({noted_application("sso", "{}"), table_.routes[0].upstreams});
     EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
     table_.routes[0].login_upstreams = {table_.routes[0].upstreams[0]};
-    table_.routes[0].login_tls = {"login.example:8443", true};
+    table_.routes[0].login_tls = {"login.example:8443", true, "sso.host.example"};
     table_.routes[0].login_headers.emplace();
     table_.routes[1].lacks_login = true;
     table_.routes[1].login_headers = std::vector<std::string>{"x-a", "x-b"};

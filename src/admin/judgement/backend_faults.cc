@@ -34,8 +34,9 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
                                         .reason = why,
                                         .is_outlier = each.is_outlier,
                                         .is_tunnelled = tunnel && tunnel->contains(each.endpoint)});
-            const bool is_blocked =
-                !why.starts_with(reason::timeout) && !why.starts_with(reason::requests_fail);
+            const bool is_blocked = !why.starts_with(reason::timeout) &&
+                                    !why.starts_with(reason::requests_fail) &&
+                                    !why.starts_with(reason::untrusted);
             rows.insert({node, name, port, problem, why, is_blocked});
         } else if (out != left_out.end()) {
             rows.insert({node, name, port, left_out_problem(out->second, "")});

@@ -40,14 +40,20 @@ void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>
     }
 }
 
-void judge_logins(const std::vector<service::Application>& open, std::vector<Site>& sites) {
+void judge_logins(const std::vector<service::OpenLogin>& open, std::vector<Site>& sites) {
     for (Site& site : sites) {
-        const auto found = std::ranges::find_if(open, [&site](const service::Application& each) {
+        const auto found = std::ranges::find_if(open, [&site](const service::OpenLogin& login) {
+            const service::Application& each = login.site;
             return each.name.text() == site.application && each.listen_port == site.listen_port &&
                    std::ranges::count(site.domains, each.domains.front().text()) > 0;
         });
-        if (found == open.end() || site.state == SiteState::Down) continue;
-        site.set(SiteState::Degraded, open_login_problem(*found));
+        if (found == open.end()) continue;
+        // The 503 responses of a closed site must not be reported as the application's errors.
+        if (site.state == SiteState::Down && (site.is_planned || !found->is_closed)) continue;
+        const bool is_down = found->is_closed &&
+                             std::ranges::count(site.guards, service::option_key::forward_auth) > 0;
+        if (is_down || site.state != SiteState::Down)
+            site.set(is_down ? SiteState::Down : SiteState::Degraded, open_login_problem(*found));
     }
 }
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "admin/judgement/site.h"
-#include "service/application/application.h"
+#include "service/routing/login_watch.h"
 
 namespace scrimp::admin {
 
@@ -13,7 +13,7 @@ namespace scrimp::admin {
 /// of `routes`.
 void judge_login_services(const std::vector<RouteRow>& routes, std::vector<Site>& sites);
 
-/// Makes the sites of `open` degraded, unless they are down.
-void judge_logins(const std::vector<service::Application>& open, std::vector<Site>& sites);
+/// Marks the closed sites of `open` as down, and the others as degraded.
+void judge_logins(const std::vector<service::OpenLogin>& open, std::vector<Site>& sites);
 
 }  // namespace scrimp::admin

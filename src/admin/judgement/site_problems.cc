@@ -136,6 +136,15 @@ Problem response_problem(const AppTarget& target, std::string_view code, std::st
         return {&problems::app_tls_failed, name, "The TLS handshake with " + app + " fails.",
                 "If the application uses plain HTTP, set its `protocol` to `http`."};
     }
+    if (code == service::reason::untrusted) {
+        return {&problems::app_untrusted, name,
+                with_details("The certificate of " + app +
+                                 " is not trusted, so the proxy sends no requests to it",
+                             details),
+                "Check that the target's name still leads to your server, and renew its "
+                "certificate. For a private CA, set `backend-ca-location`. If the certificate is "
+                "now self-signed on purpose, set the site's `verify-backend` to `false`."};
+    }
     // scrimplb-fetch makes HTTPS checks, and has only these words for a failed handshake.
     if (code == service::reason::code_mismatch && details.starts_with("no TLS with ")) {
         return {&problems::app_tls_failed, name,
@@ -345,23 +354,26 @@ Problem vacant_problem(const VacantRow& site, bool is_offline) {
             "Serve the site again with `scrimplb serve`. " + release};
 }
 
-Problem open_login_problem(const service::Application& site) {
+Problem open_login_problem(const service::OpenLogin& open) {
+    const service::Application& site = open.site;
     const service::ForwardAuth& login = *site.options->forward_auth;
-    const bool guards_itself = login.application == site.name.folded();
-    return {
-        &problems::auth_allows_everyone, site.name.text(),
-        fmt::format("The authentication service allows everyone: {}{} accepts an anonymous "
-                    "request for {}{}.",
-                    login.application, login.path, typed_domain(site.domains.front().text()),
-                    service::paths_of(site).front()),
-        guards_itself
-            ? "This site's `forward-auth` names its own application. Set it to the name and "
-              "verification path of your authentication service, or remove it if this site is a "
-              "public sign-in page."
-            : fmt::format("Set `forward-auth` to the path at which the service verifies requests "
-                          "(for Authelia, {}/api/authz/forward-auth), or make the service require "
-                          "authentication for this site.",
-                          login.application)};
+    const std::string cause = fmt::format(
+        "The authentication service allows everyone: {}{} accepts an anonymous request for {}{}.{}",
+        login.application, login.path, typed_domain(site.domains.front().text()),
+        service::paths_of(site).front(),
+        open.is_closed ? " The site is closed until the service rejects that request." : "");
+    if (login.application == site.name.folded()) {
+        return {&problems::auth_allows_everyone, site.name.text(), cause,
+                "This site's `forward-auth` names its own application. Set it to the name and "
+                "verification path of your authentication service, or remove it if this site is a "
+                "public sign-in page."};
+    }
+    return {&problems::auth_allows_everyone, site.name.text(), cause,
+            fmt::format("Set `forward-auth` to the path at which the service verifies requests "
+                        "(for Authelia, {}/api/authz/forward-auth), or make the service require "
+                        "authentication for this site. If this page is public on purpose, set "
+                        "`auth-check` to a path that is not, such as /admin, or to `off`.",
+                        login.application)};
 }
 
 }  // namespace scrimp::admin

@@ -9,6 +9,7 @@
 #include "admin/judgement/facts.h"
 #include "problems/problem.h"
 #include "service/application/application.h"
+#include "service/routing/login_watch.h"
 
 namespace scrimp::admin {
 
@@ -55,6 +56,6 @@ struct AppTarget {
 [[nodiscard]] Problem vacant_problem(const VacantRow& site, bool is_offline);
 
 /// `site` is one of service::login_sites().
-[[nodiscard]] Problem open_login_problem(const service::Application& site);
+[[nodiscard]] Problem open_login_problem(const service::OpenLogin& open);
 
 }  // namespace scrimp::admin

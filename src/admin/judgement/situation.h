@@ -12,6 +12,7 @@
 #include "admin/judgement/facts.h"
 #include "admin/judgement/tunnel.h"
 #include "problems/problem.h"
+#include "service/routing/login_watch.h"
 
 namespace scrimp::admin {
 
@@ -39,7 +40,7 @@ struct Situation {
     /// program has replaced it.
     std::optional<Problem> proxy_failure{};
     /// The sites whose authentication service allows anonymous requests.
-    std::vector<service::Application> open_logins{};
+    std::vector<service::OpenLogin> open_logins{};
     /// On a backend: what other balancers report in service::BackendReport::still_served.
     std::set<std::string> still_served{};
     std::vector<Barrier> barriers{};

@@ -23,6 +23,7 @@ constexpr std::array reason_table{
     Words{"Target.ConnectionRefused", "nothing listens there"},
     Words{"Target.Unreachable", "it cannot be reached"},
     Words{"Target.TlsHandshakeFailed", "the TLS handshake fails"},
+    Words{"Target.UntrustedCertificate", "its certificate is not trusted"},
     Words{"Target.RequestsFail", "its requests fail"},
     Words{"Target.NodeMissing",
           "its node is gone, and its IP address may now belong to another machine"},

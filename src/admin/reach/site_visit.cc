@@ -62,6 +62,7 @@ std::optional<SiteVisit> SiteVisit::begin(const service::RoutingTable& table,
     visit.upgrades_http_ = visit.has_tls_ && front->listen_port == web.https_port;
     visit.public_port_ = visit.upgrades_http_ && web.public_https_port != 0 ? web.public_https_port
                                                                             : front->listen_port;
+    visit.ca_file_ = web.backend_ca_path;
     visit.note_other_routes(table, web.http_port);
     visit.first_url_ = visit.url();
     for (std::size_t hops = 0; const auto location = visit.proxy_redirect(); ++hops) {
@@ -106,7 +107,7 @@ std::string_view SiteVisit::stripped_prefix() const {
 service::Check SiteVisit::request() const {
     service::Application site = application_;
     if (const auto domain = service::Domain::parse(host_)) site.domains = {*domain};
-    service::Check check = service::visitor_request(site, visit_user_agent).value();
+    service::Check check = service::visitor_request(site, visit_user_agent, ca_file_).value();
     check.path =
         path_.starts_with(stripped_prefix()) ? path_.substr(stripped_prefix().size()) : path_;
     if (!check.path.starts_with('/')) check.path.insert(0, "/");

@@ -63,6 +63,7 @@ class SiteVisit {
     bool upgrades_http_ = false;  ///< The proxy redirects the domain's HTTP requests to this route.
     std::uint16_t public_port_ = 0;
     std::vector<std::string> other_paths_;  ///< Longer paths that belong to other routes.
+    std::string ca_file_;
     std::string host_;
     std::string path_;  ///< With its query.
     std::string first_url_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "admin/judgement/site_problems.h"
+#include "app/balancer/registry_driver.h"
 #include "base/replace.h"
 #include "plan/sites/test_request.h"
 #include "runtime/drivers/health_driver.h"
@@ -27,20 +28,16 @@ constexpr const char* login_topic = "login";
 constexpr std::size_t login_questions_max = 32;
 constexpr std::size_t login_backends_max = 8;
 
-LoginVerdict login_verdict(const service::CheckOutcome& outcome) {
-    if (outcome.well) return LoginVerdict::Admits;
-    return outcome.reason.starts_with(service::reason::code_mismatch) ? LoginVerdict::Refuses
-                                                                      : LoginVerdict::Unknown;
-}
-
 Json login_json(LoginVerdict verdict) {
-    return struct_json(
-        service::LoginAnswer{verdict != LoginVerdict::Unknown, verdict == LoginVerdict::Admits});
+    return struct_json(service::LoginAnswer{verdict != LoginVerdict::Unknown,
+                                            verdict >= LoginVerdict::Admits,
+                                            verdict == LoginVerdict::Closed});
 }
 
 LoginVerdict read_login_json(const Json* body) {
     const auto answer = read_answer<service::LoginAnswer>(body);
     if (!answer || !answer->is_answered) return LoginVerdict::Unknown;
+    if (answer->is_closed) return LoginVerdict::Closed;
     return answer->admits ? LoginVerdict::Admits : LoginVerdict::Refuses;
 }
 
@@ -53,7 +50,7 @@ LoginDriver::LoginDriver(Parts parts)
           watch_.handle_deadline(now);
           run_actions();
       }) {
-    if (parts_.registry != nullptr) {
+    if (parts_.routes != nullptr) {
         parts_.calls.serve(login_topic, std::bind_front(&LoginDriver::answer_member, this));
     }
     parts_.router.get_later("/v1/login", [this](const admin::Request& request, const auto& reply) {
@@ -72,10 +69,11 @@ void LoginDriver::update_sites(Instant now) {
     const auto add = [&sites](const service::Application& application) {
         std::ranges::move(service::login_sites(application), std::back_inserter(sites));
     };
-    if (parts_.registry != nullptr) {
-        std::ranges::for_each(parts_.registry->table().routes, add, &service::Route::application);
+    if (parts_.routes != nullptr) {
+        std::ranges::for_each(parts_.routes->registry().table().routes, add,
+                              &service::Route::application);
     } else {
-        std::ranges::for_each(service::with_paths_apart(parts_.live.config().applications), add);
+        std::ranges::for_each(parts_.own_applications(), add);
     }
     watch_.set_sites(now, sites);
     run_actions();
@@ -83,31 +81,60 @@ void LoginDriver::update_sites(Instant now) {
 
 void LoginDriver::run_actions() {
     while (const auto next = watch_.poll_action()) {
-        const auto done = [this, site = *next](LoginVerdict verdict) {
-            const bool is_news = watch_.handle_verdict(runtime::now(), site, verdict);
-            timer_.arm(watch_.next_deadline());
-            if (!is_news) return;
-            if (verdict == LoginVerdict::Admits)
-                runtime::log_warning(admin::open_login_problem(site).text());
-            parts_.changed();
-        };
-        parts_.registry != nullptr ? ask_service("", *next, done) : ask_balancers(*next, done);
+        const Done done = std::bind_front(&LoginDriver::handle_verdict, this, *next);
+        parts_.routes != nullptr ? ask_service("", *next, done) : ask_balancers(*next, done);
     }
     timer_.arm(watch_.next_deadline());
 }
 
+void LoginDriver::handle_verdict(const service::Application& site, LoginVerdict verdict) {
+    if (parts_.routes != nullptr) {
+        const bool is_allowed = verdict == LoginVerdict::Admits;
+        const bool has_finding = parts_.routes->registry().login_findings().contains(site);
+        if (verdict != LoginVerdict::Unknown && is_allowed != has_finding) {
+            parts_.routes->change([&](service::Registry* registry) {
+                registry->handle_login_check(runtime::now(), site, is_allowed);
+            });
+        }
+        verdict = with_closure(site, verdict);
+    }
+    const bool is_news = watch_.handle_verdict(runtime::now(), site, verdict);
+    timer_.arm(watch_.next_deadline());
+    if (!is_news) return;
+    if (verdict == LoginVerdict::Refuses) {
+        runtime::log_info("the authentication service of " + site.domains.front().text() +
+                          " rejects anonymous requests again");
+    } else {
+        runtime::log_warning(
+            admin::open_login_problem({site, verdict == LoginVerdict::Closed}).text());
+    }
+    // The question makes the other balancers check the site now, instead of within a minute.
+    if (parts_.routes != nullptr) ask_balancers(site, [](LoginVerdict) {});
+    parts_.changed();
+}
+
+LoginVerdict LoginDriver::with_closure(const service::Application& site,
+                                       LoginVerdict verdict) const {
+    const service::LoginFindings& findings = parts_.routes->registry().login_findings();
+    const auto found = findings.find(site);
+    const bool is_closed =
+        found != findings.end() && found->second == service::LoginFinding::Closed;
+    return is_closed && verdict != LoginVerdict::Refuses ? LoginVerdict::Closed : verdict;
+}
+
 void LoginDriver::answer_member(const std::string& member, const Json& body,
                                 const runtime::PeerCalls::Reply& reply) {
-    service::LoginQuestion question;
-    for (const auto& [key, value] : body.items()) question[key] = plain_text_of(value);
-    const auto site = service::read_login_question(std::move(question));
+    const auto site = service::read_login_object(body);
     if (!site || member.empty() || answering_ == login_questions_max)
         return reply(login_json(LoginVerdict::Unknown));
     ++answering_;
     ask_service(member == parts_.calls.self() ? "" : member, *site,
-                [this, reply](LoginVerdict verdict) {
+                [this, reply, site = *site](LoginVerdict verdict) {
                     --answering_;
-                    reply(login_json(verdict));
+                    watch_.handle_hint(runtime::now(), site, verdict);
+                    timer_.arm(watch_.next_deadline());
+                    reply(login_json(
+                        verdict == LoginVerdict::Unknown ? verdict : with_closure(site, verdict)));
                 });
 }
 
@@ -128,8 +155,11 @@ void LoginDriver::ask_balancers(const service::Application& site, const Done& do
 
 void LoginDriver::ask_service(const std::string& member, const service::Application& site,
                               const Done& done) {
-    const std::optional<service::Route> login = parts_.registry->login_of(member, site);
+    const std::optional<service::Route> login = parts_.routes->registry().login_of(member, site);
     if (!login) return done(LoginVerdict::Unknown);
+    // The operator's rules may check another path, or none.
+    const std::vector<service::Application> checked = service::login_sites(login->application);
+    if (checked.empty()) return done(LoginVerdict::Refuses);
     struct Requests {
         std::list<runtime::CheckRun> runs;
         std::size_t ended = 0;
@@ -137,16 +167,19 @@ void LoginDriver::ask_service(const std::string& member, const service::Applicat
     };
     const auto requests = std::make_shared<Requests>();
     const auto take = [requests, done](const service::CheckOutcome& outcome) {
-        requests->verdict = std::max(requests->verdict, login_verdict(outcome));
+        requests->verdict =
+            std::max(requests->verdict, service::login_verdict(outcome.well, outcome.reason));
         if (++requests->ended < requests->runs.size()) return;
         const auto ended = std::move(requests->runs);  // They hold this function.
         done(requests->verdict);
     };
-    service::Check check =
-        plan::anonymous_check(login->application, parts_.live.config().load_balancer_config.render);
+    const proxy::RenderOptions& web = parts_.live.config().load_balancer_config.render;
+    service::Check check = plan::anonymous_check(checked.front(), web);
     if (login->login_tls) {
         check.tls = true;
         check.host = login->login_tls->host;
+        check.tls_name = login->login_tls->tls_name;
+        if (login->login_tls->verifies) check.ca_file = web.backend_ca_path;
     }
     for (const service::Upstream& upstream : login->upstreams) {
         if (requests->runs.size() == login_backends_max) break;

@@ -1,4 +1,4 @@
-// Finds logins that admit everybody: drives service::LoginWatch, and answers GET /v1/login.
+// Closes sites whose login admits everybody: drives service::LoginWatch, and answers GET /v1/login.
 //
 // A balancer asks the login service as its proxy would for an anonymous visitor. A backend has the
 // balancers do that. A member may ask only about a site that it may announce, and learns only
@@ -17,11 +17,9 @@
 #include "service/queries/balancer_list.h"
 #include "service/routing/login_watch.h"
 
-namespace scrimp::service {
-class Registry;
-}
-
 namespace scrimp::app {
+
+class RegistryDriver;
 
 /// The loop must not run on after the driver is destroyed.
 class LoginDriver {
@@ -30,7 +28,9 @@ class LoginDriver {
     struct Parts {
         HttpRouter& router;
         const LiveConfig& live;
-        const service::Registry* registry;  ///< Null on a backend.
+        RegistryDriver* routes;  ///< Null on a backend.
+        /// Returns this machine's applications with the cluster's option changes.
+        std::function<std::vector<service::Application>()> own_applications;
         const service::BalancerList& balancers;
         runtime::PeerCalls& calls;
         std::function<void()> changed;  ///< Called when a check has changed open().
@@ -40,13 +40,17 @@ class LoginDriver {
     /// The balancer's table or the backend's applications may have changed.
     void touch() { update_.arm(runtime::now()); }
     /// See LoginWatch::open().
-    [[nodiscard]] std::vector<service::Application> open() const { return watch_.open(); }
+    [[nodiscard]] std::vector<service::OpenLogin> open() const { return watch_.open(); }
 
   private:
     using Done = std::function<void(service::LoginVerdict)>;
 
     void update_sites(Instant now);
     void run_actions();
+    void handle_verdict(const service::Application& site, service::LoginVerdict verdict);
+    /// Returns Closed instead of a weaker verdict if this balancer has closed the site.
+    [[nodiscard]] service::LoginVerdict with_closure(const service::Application& site,
+                                                     service::LoginVerdict verdict) const;
     void answer_member(const std::string& member, const Json& body,
                        const runtime::PeerCalls::Reply& reply);
     void ask_balancers(const service::Application& site, const Done& done);

@@ -62,7 +62,7 @@ struct AdminSources {
     std::function<std::vector<std::string>()> skipped_seeds;  ///< See SeedStore::skipped.
     const BalancerReports* refusals;  ///< Null if this node has no applications.
     const admin::EventLog& events;
-    std::function<std::vector<service::Application>()> open_logins;  ///< See LoginDriver::open().
+    std::function<std::vector<service::OpenLogin>()> open_logins;  ///< See LoginDriver::open().
     const FinishedRollout& settled;
     const EntranceDriver* entrance = nullptr;  ///< Null if this node keeps none.
     std::vector<std::string> damaged_files{};  ///< As find_damaged_files() found them at the start.

@@ -309,6 +309,10 @@ service::Application Backend::located(service::Application application) const {
     }
     if (host == application.options->application_host) return application;
     service::Options options = *application.options;
+    const std::string& name = options.application_host;
+    if (speaks_tls(application.protocol) && has_requests(application) && !name.empty() &&
+        !parse_ip(name))
+        options.tls_name = name + ":" + std::to_string(application.application_port);
     options.application_host = std::move(host);
     application.options = service::SharedOptions(std::move(options));
     return application;

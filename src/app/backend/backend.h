@@ -145,7 +145,7 @@ class Backend {
     [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
     [[nodiscard]] const EarlierBalancers& earlier_balancers() const { return earlier_balancers_; }
     /// With the address of its device, or with the loopback address at which its check has found
-    /// it.
+    /// it. The name of a device that uses TLS is kept in Options::tls_name.
     [[nodiscard]] service::Application located(service::Application application) const;
     /// The names of the applications that other balancers than this one cannot reach.
     [[nodiscard]] std::set<std::string> local_names() const;

@@ -20,10 +20,12 @@ constexpr Duration probe_connection_longest = std::chrono::milliseconds{1500};
 constexpr Duration probe_handshake_longest = std::chrono::seconds{5};
 constexpr Duration overload_probe_pause = std::chrono::seconds{1};
 
-service::Check probe_check(const service::ProbeUpstream& probe, ProbeStep step) {
+service::Check probe_check(const service::ProbeUpstream& probe, ProbeStep step,
+                           const std::string& ca_file) {
     const bool is_request = step == ProbeStep::Answer;
     if (is_request && probe.application) {
-        if (auto request = service::visitor_request(*probe.application, "scrimplb-probe")) {
+        if (auto request =
+                service::visitor_request(*probe.application, "scrimplb-probe", ca_file)) {
             request->is_remote = true;
             request->timeout = service::probe_answer_longest;
             return *request;
@@ -49,6 +51,7 @@ std::string reason_of(ProbeStep step, const std::string& failed) {
         return is_late ? service::reason_with_words(reason::unreachable, "connection timed out")
                        : failed;
     }
+    if (failed.starts_with(reason::untrusted)) return failed;
     if (step == ProbeStep::Handshake) {
         return service::reason_with_words(reason::handshake_failed, is_late ? "timed out" : words);
     }
@@ -61,9 +64,10 @@ std::string reason_of(ProbeStep step, const std::string& failed) {
 }  // namespace
 
 OutlierDriver::OutlierDriver(boost::asio::io_context& loop, service::Registry& registry,
-                             std::function<void()> changed)
+                             std::string ca_file, std::function<void()> changed)
     : loop_(loop),
       registry_(registry),
+      ca_file_(std::move(ca_file)),
       changed_(std::move(changed)),
       overload_timer_(loop, [this](Instant) { probe_overloaded(); }),
       timer_(loop, [this](Instant now) {
@@ -111,7 +115,7 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
         runs_.erase(id);
         run_actions();
     };
-    runs_[id] = std::make_unique<runtime::CheckRun>(loop_, probe_check(probe, step),
+    runs_[id] = std::make_unique<runtime::CheckRun>(loop_, probe_check(probe, step, ca_file_),
                                                     probe.instance.second, done);
 }
 
@@ -123,7 +127,8 @@ void OutlierDriver::probe_overloaded() {
             if (outcome.well && registry_.handle_response(runtime::now(), instance, true))
                 changed_();
         };
-        overload_runs_.try_emplace(probe.instance, loop_, probe_check(probe, ProbeStep::Answer),
+        overload_runs_.try_emplace(probe.instance, loop_,
+                                   probe_check(probe, ProbeStep::Answer, ca_file_),
                                    probe.instance.second, done);
     }
 }

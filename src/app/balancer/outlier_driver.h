@@ -24,7 +24,7 @@ namespace scrimp::app {
 class OutlierDriver {
   public:
     /// `registry` must outlive the driver. `changed` is called after it got findings.
-    OutlierDriver(boost::asio::io_context& loop, service::Registry& registry,
+    OutlierDriver(boost::asio::io_context& loop, service::Registry& registry, std::string ca_file,
                   std::function<void()> changed);
 
     /// May change the registry, and so invalidate `statuses`.
@@ -40,6 +40,7 @@ class OutlierDriver {
 
     boost::asio::io_context& loop_;
     service::Registry& registry_;
+    std::string ca_file_;
     std::function<void()> changed_;
     service::Outliers outliers_;
     service::OutlierFindings handed_;

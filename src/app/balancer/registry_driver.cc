@@ -55,7 +55,13 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
               helper_calls.run([proxy, upstream] { return proxy.disconnect(upstream); },
                                std::move(done));
           }),
-      outliers_(loop, registry_, [this] { run_actions(); }),
+      outliers_(loop, registry_, config.load_balancer_config.render.backend_ca_path,
+                [this] { run_actions(); }),
+      trust_(loop, registry_, config.load_balancer_config.render.backend_ca_path,
+             [this] {
+                 upstreams_.touch();
+                 run_actions();
+             }),
       upstream_log_(loop, budget),
       upstreams_(loop, registry_,
                  [this](const auto& statuses) {
@@ -73,6 +79,8 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
     if (config.has_applications) registry_.set_own_name(config.node_name);
     registry_.seed_caches(static_cast<std::uint64_t>(runtime::random_call_number()));
     registry_.expect_changes();
+    // A template chooses its TLS server name itself.
+    if (config.load_balancer_config.generator != "custom") registry_.verify_targets();
     registry_.set_admission(runtime::now(), config.load_balancer_config.admission);
     outliers_.set_ejection(config.load_balancer_config.rotation.rotation.ejects_outliers);
     probe_host();
@@ -227,7 +235,8 @@ void RegistryDriver::accept_lost_guards() {
 }
 
 void RegistryDriver::arm_timer() {
-    timer_.arm(std::min(registry_.next_deadline(), start_.next_deadline()));
+    timer_.arm(std::min({registry_.next_deadline(), start_.next_deadline(), rollout_latest_}));
+    trust_.arm_timer();
 }
 
 std::vector<Problem> RegistryDriver::problems() const {
@@ -270,10 +279,25 @@ void RegistryDriver::run_actions() {
                               }},
                    *action);
     }
-    if (start_.poll_action()) hooks_.roll_out();
+    roll_out_if_due();
     if (any_refused || registry_.refusals().size() != told_refusals_.size()) tell_refused();
     arm_timer();
     hooks_.moved();
+}
+
+/// A new target is verified until it has been checked, which would fail the first requests to a
+/// self-signed one. So the rollout waits for that check, and for the table with its result.
+void RegistryDriver::roll_out_if_due() {
+    constexpr Duration wait_max = std::chrono::seconds{2};
+    const Instant now = runtime::now();
+    if (start_.poll_action()) rollout_latest_ = std::min(rollout_latest_, now + wait_max);
+    if (rollout_latest_ == never) return;
+    awaits_certificates_ =
+        now < rollout_latest_ && (registry_.targets().is_undecided() ||
+                                  (awaits_certificates_ && !registry_.settled_revision()));
+    if (awaits_certificates_) return;
+    rollout_latest_ = never;
+    hooks_.roll_out();
 }
 
 void RegistryDriver::tell_refused() {

@@ -12,6 +12,7 @@
 
 #include "app/balancer/maintenance.h"
 #include "app/balancer/outlier_driver.h"
+#include "app/balancer/target_trust_driver.h"
 #include "app/balancer/upstream_feed.h"
 #include "app/balancer/upstream_log.h"
 #include "app/balancer/upstream_monitor_driver.h"
@@ -103,6 +104,7 @@ class RegistryDriver {
   private:
     void probe_host();
     void run_actions();
+    void roll_out_if_due();
     void tell_refused();
 
     Hooks hooks_;
@@ -117,6 +119,9 @@ class RegistryDriver {
     BalancerMaintenance maintenance_;
     UpstreamMonitorDriver monitor_;
     OutlierDriver outliers_;
+    TargetTrustDriver trust_;
+    Instant rollout_latest_ = never;  ///< The end of the wait, while a rollout is postponed.
+    bool awaits_certificates_ = false;
     UpstreamLog upstream_log_;
     UpstreamFeed upstreams_;
     std::vector<UpstreamFeed::Listener> upstreams_listeners_;

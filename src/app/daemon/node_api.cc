@@ -4,6 +4,7 @@
 #include "app/monitor/history_routes.h"
 #include "app/state/state_directory.h"
 #include "plan/sites/file_review.h"
+#include "service/routing/changed_applications.h"
 
 namespace scrimp::app {
 
@@ -11,9 +12,12 @@ void RunningNode::open_api() {
     const auto notify = [this] {
         if (balancing_.notifier) balancing_.notifier->touch();
     };
-    api_.logins = std::make_unique<LoginDriver>(
-        LoginDriver::Parts{api_.router, live_, balancer() ? &balancer()->registry() : nullptr,
-                           peers_.balancers, peers_.calls, notify});
+    const auto own_applications = [this] {
+        return service::effective_applications(live_.config().applications,
+                                               peers_.records->changes());
+    };
+    api_.logins = std::make_unique<LoginDriver>(LoginDriver::Parts{
+        api_.router, live_, routes(), own_applications, peers_.balancers, peers_.calls, notify});
     const AdminSources sources = admin_sources();
     add_pages(api_.router, sources);
     add_metrics_page(api_.router, sources);

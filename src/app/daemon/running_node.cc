@@ -270,6 +270,7 @@ void RunningNode::start_options(const service::RoutingMemory& routing) {
     };
     // A new target must not be announced before its first check. That announcement has the digest.
     const auto announce_digest = [this] {
+        if (api_.logins) api_.logins->touch();
         if (session() && !(backend() && backend()->awaits_checks())) announce();
     };
     peers_.options = std::make_unique<OptionsDriver>(

@@ -44,7 +44,7 @@ TEST(RedactedKeys, shows_what_the_rows_allow_and_nothing_else) {
 
 constexpr const char* keys_without_secrets =
     " $schema activation-socket admin-listen admin-socket admin-token-file "
-    "admission advertise-address "
+    "admission advertise-address auth-check "
     "agent-grace allow allow-imdsv1 allowed-cidrs application-config-dir "
     "application-port applications automatic-https awareness-max-multiplier "
     "backend-ca-location backend-config balance bind-address body-limit bucket ca-file "

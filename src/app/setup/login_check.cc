@@ -6,6 +6,7 @@
 #include "admin/judgement/site_problems.h"
 #include "app/config/application_files.h"
 #include "app/setup/balancer_queries.h"
+#include "app/setup/site_change.h"
 #include "base/strings.h"
 #include "plan/sites/review.h"
 #include "service/routing/login_watch.h"
@@ -25,9 +26,31 @@ Result<void> check_login(const service::Application& application, const std::str
         }
         const auto answer = node.view<service::LoginAnswer>("/v1/login" + query);
         if (!answer || !answer->is_answered) break;
-        if (answer->admits) return fail(admin::open_login_problem(site).text());
+        if (answer->admits)
+            return fail(admin::open_login_problem({site, answer->is_closed}).text());
     }
     return {};
+}
+
+void accept_open_logins(plan::ApplicationFile& file, const std::string& domain,
+                        const NodeClient& node, const CommandOptions& command) {
+    for (plan::ApplicationEntry& entry : file.entries) {
+        const auto read = read_planned_file({.entries = {entry}});
+        if (!read) continue;
+        // The site comes first, and then the entries of its `path-options`.
+        const auto parts = service::with_paths_apart(read->applications);
+        for (const service::Application& part : parts) {
+            if (!part.options->auth_check.empty() || check_login(part, domain, node)) continue;
+            const bool is_site = &part == &parts.front();
+            const std::string path = is_site ? "" : part.options->paths.front();
+            entry.set(path, service::option_key::auth_check, service::auth_check_off);
+            command.report("note", "the authentication service allows anonymous visitors of " +
+                                       domain + path +
+                                       ", so --force sets `auth-check` to `off`. To keep the "
+                                       "check, set it to a path that requires authentication");
+            if (is_site) break;
+        }
+    }
 }
 
 LoginServiceWatch::LoginServiceWatch(const NodeClient& node, std::string domain,

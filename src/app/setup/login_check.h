@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "app/commands/node_client.h"
+#include "app/setup/command_options.h"
 #include "base/result.h"
+#include "plan/sites/application_file.h"
 #include "service/application/application.h"
 
 namespace scrimp::app {
@@ -19,6 +21,11 @@ namespace scrimp::app {
 /// service do not answer, which takes up to four seconds.
 [[nodiscard]] Result<void> check_login(const service::Application& application,
                                        const std::string& domain, const NodeClient& node);
+
+/// For `serve --force`: turns `auth-check` off wherever it is not set and check_login() fails, and
+/// reports that.
+void accept_open_logins(plan::ApplicationFile& file, const std::string& domain,
+                        const NodeClient& node, const CommandOptions& command);
 
 /// Finds the sites that a command has closed by changing their login service. This is the fallback
 /// for balancers that cannot evaluate a plan in advance.

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "app/setup/balancer_queries.h"
+#include "app/setup/login_check.h"
 #include "app/setup/site_driver.h"
 #include "app/setup/target_check.h"
 #include "plan/sites/overruled.h"
@@ -102,6 +103,10 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     }
     const std::vector<service::OverruledOption> kept =
         plan::keep_revocations(plan->edits.back(), machine->facts, may_drop_guards);
+    if (command.force) {
+        accept_open_logins(plan->edits.back().contents, request.site.domains.front(), node.client,
+                           command);
+    }
     const auto changes = prepare_changes(*plan, *machine);
     if (!changes) return tl::unexpected(changes.error());
     const service::Application& served = changes->back().after.front();

@@ -114,7 +114,8 @@ class SiteDriver {
             case CheckFiles:
                 return finish({check_files(site_.changes, node_, command_)});
             case CheckLogins:
-                return finish({check_logins(site_.changes, site_.domain, client)});
+                return finish(
+                    {check_logins(site_.changes, site_.domain, planned_options(), client)});
             case Confirm:
                 return finish({confirm()});
             case Show:
@@ -173,6 +174,12 @@ class SiteDriver {
     [[nodiscard]] bool changes_anything() const {
         return !site_.reviewed.changes.empty() ||
                std::ranges::any_of(site_.changes, &SiteChange::changes_file);
+    }
+
+    [[nodiscard]] service::SiteMemory planned_options() const {
+        service::SiteMemory planned = site_.machine.facts.changes;
+        planned.merge(site_.reviewed.changes);
+        return planned;
     }
 
     [[nodiscard]] Result<void> confirm() const {

@@ -8,6 +8,7 @@
 #include "app/setup/login_check.h"
 #include "service/application/local.h"
 #include "service/application/metadata.h"
+#include "service/routing/changed_applications.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -40,9 +41,9 @@ Result<void> check_files(std::span<const SiteChange> changes, const LocalNode& n
 }
 
 Result<void> check_logins(std::span<const SiteChange> changes, const std::string& domain,
-                          const NodeClient& node) {
+                          const service::SiteMemory& planned, const NodeClient& node) {
     for (const SiteChange& change : changes) {
-        for (const service::Application& each : service::with_paths_apart(change.after)) {
+        for (const auto& each : service::effective_applications(change.after, planned)) {
             if (std::ranges::count(each.domains, domain, &service::Domain::text) == 0) continue;
             if (Result<void> checked = check_login(each, domain, node); !checked) return checked;
         }

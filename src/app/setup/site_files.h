@@ -18,8 +18,10 @@ namespace scrimp::app {
                                        const CommandOptions& command);
 
 /// Calls check_login() for unchanged applications too, so that a repeated command fails again.
+/// `planned` contains the option changes that are in force after the command.
 [[nodiscard]] Result<void> check_logins(std::span<const SiteChange> changes,
-                                        const std::string& domain, const NodeClient& node);
+                                        const std::string& domain,
+                                        const service::SiteMemory& planned, const NodeClient& node);
 
 void show_changes(std::span<const SiteChange> changes, const CommandOptions& command);
 

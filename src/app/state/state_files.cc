@@ -154,7 +154,8 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
         .records = {.rules = std::move(rules), .changes = routing_before_.records.changes},
         .file_values = routing_before_.file_values,
         .lacks_changes = routing_before_.lacks_changes,
-        .lost_guards = routing_before_.lost_guards};
+        .lost_guards = routing_before_.lost_guards,
+        .targets = routing_before_.targets};
     touch();
     return std::nullopt;
 }

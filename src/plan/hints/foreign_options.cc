@@ -85,7 +85,8 @@ constexpr auto foreign_option_rows = std::to_array<ForeignOption>({
                             "HTTP/3 applies to all sites. Turn it on on the balancer:\n"
                             "$ scrimplb set http3 true")),
     dropped("insecure|insecure-skip-verify|tls-insecure-skip-verify|skip-verify|no-tls-verify|k",
-            "The certificate of an https:// target is not verified unless you set verify-backend."),
+            "A self-signed https:// target needs no flag. To stop verifying a target that had a "
+            "trusted certificate, set verify-backend to false."),
     dropped("real-ip|forward-headers|x-forwarded-for",
             "The application receives the visitor's address in X-Forwarded-For by default. If a "
             "CDN is in front of the balancer, name its networks:\n"

@@ -195,7 +195,7 @@ std::string caddy_backend_tls(const RenderOptions& options, const service::Optio
                     : fmt::format(R"("ca": {{"provider": "file", "pem_files": [{}]}})", file);
     }
     return fmt::format(R"({{"server_name": "{}", {}}})",
-                       asked.host_header.empty() ? "{http.request.host}" : own_tls_name(asked),
+                       own_tls_name(asked).empty() ? "{http.request.host}" : own_tls_name(asked),
                        trust);
 }
 

@@ -15,9 +15,11 @@ std::vector<std::string> verified_names(const service::RoutingTable& table) {
         names.push_back(lower(host.substr(0, host.find(':'))));
     };
     for (const service::Route& route : table.routes) {
-        if (route.login_tls && route.login_tls->verifies) add(route.login_tls->host);
+        if (const auto& tls = route.login_tls; tls && tls->verifies)
+            add(tls->tls_name.empty() ? tls->host : tls->tls_name);
         const service::Options& options = *route.application.options;
         if (!options.verify_backend.value_or(false)) continue;
+        if (!options.tls_name.empty()) add(options.tls_name);
         if (!options.host_header.empty()) add(options.host_header);
         for (const service::Domain& domain : route.application.domains) add(domain.text());
     }

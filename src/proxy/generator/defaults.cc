@@ -12,12 +12,13 @@
 namespace scrimp::proxy {
 bool has_several_tls_names(const service::Application& application) {
     const auto& domains = application.domains;
-    return speaks_tls(application.protocol) && application.options->host_header.empty() &&
+    return speaks_tls(application.protocol) && own_tls_name(*application.options).empty() &&
            (domains.size() != 1 || domains.front().text().starts_with('*'));
 }
 
 std::string_view own_tls_name(const service::Options& options) {
-    return std::string_view(options.host_header).substr(0, options.host_header.find(':'));
+    const std::string_view name = options.tls_name.empty() ? options.host_header : options.tls_name;
+    return name.substr(0, name.find(':'));
 }
 
 bool asks_for(const service::Options& options, const DefaultHeader& header) {

@@ -276,8 +276,10 @@ std::string login_note(const service::Route& route) {
     if (route.login_headers) note = fmt::format("headers:{}", fmt::join(*route.login_headers, ","));
     if (route.lacks_login) return note.append(";").append(no_login_word);
     if (!route.login_upstreams.empty()) note += ";" + upstreams_word(route.login_upstreams);
-    if (const auto& tls = route.login_tls)
+    if (const auto& tls = route.login_tls) {
         note += fmt::format(";{}{}", tls->verifies ? verified_word : "", tls->host);
+        if (!tls->tls_name.empty()) note += ";" + tls->tls_name;
+    }
     return note;
 }
 
@@ -294,9 +296,10 @@ bool read_login_note(std::string_view note, service::Route& route) {
     if (!read_upstreams(take_until(note, ';'), route.login_upstreams)) return false;
     if (note.empty()) return true;
     const bool verifies = skip(note, verified_word);
-    const auto host = service::codec::host_and_port.read(note);
-    if (host) route.login_tls = {*host, verifies};
-    return host.has_value();
+    const auto host = service::codec::host_and_port.read(take_until(note, ';'));
+    const auto name = note.empty() ? std::string() : service::codec::host_and_port.read(note);
+    if (host && name) route.login_tls = {*host, verifies, *name};
+    return host && name;
 }
 
 std::string_view without_input_note(std::string_view text) {

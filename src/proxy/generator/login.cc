@@ -62,9 +62,11 @@ std::optional<service::Route> own_login_service(const service::Route& route) {
     service::Route login{route.application, route.login_upstreams};
     const auto& tls = route.login_tls;
     login.application.protocol = tls ? service::Protocol::Https : service::Protocol::Http;
-    login.application.options = service::SharedOptions(
-        tls ? service::Options{.verify_backend = tls->verifies, .host_header = tls->host}
-            : service::Options());
+    login.application.options =
+        service::SharedOptions(tls ? service::Options{.verify_backend = tls->verifies,
+                                                      .host_header = tls->host,
+                                                      .tls_name = tls->tls_name}
+                                   : service::Options());
     return login;
 }
 

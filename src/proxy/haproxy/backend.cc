@@ -35,12 +35,14 @@ std::string_view algorithm_of(std::optional<service::Balance> balance) {
 }
 
 /// Parameters for TLS to a backend. The name for SNI, which the certificate must have if
-/// `required`, is the requested host. Only the application's domains get here.
+/// `required`, is Options::tls_name or the requested host. Only the application's domains get here.
 std::string tls_to_backend(const Options& options, std::string_view ca_path) {
     std::string verify = "none";
     if (options.verify_backend.value_or(false)) {
         verify = fmt::format("required ca-file {}", ca_path);
     }
+    if (!options.tls_name.empty())
+        return fmt::format(" ssl verify {} sni str({})", verify, own_tls_name(options));
     return fmt::format(" ssl verify {} sni req.hdr(host),host_only", verify);
 }
 

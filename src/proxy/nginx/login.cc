@@ -102,8 +102,9 @@ void NginxLogin::write_question(Text& text) const {
         {"X-Original-URL", fmt::format("{}://{}$request_uri", request.scheme, request.host)}};
     if (tls) {
         own.push_back({"Host", tls->host});
-        write_backend_tls(text, options, "proxy",
-                          {.verify_backend = tls->verifies, .host_header = tls->host});
+        write_backend_tls(
+            text, options, "proxy",
+            {.verify_backend = tls->verifies, .host_header = tls->host, .tls_name = tls->tls_name});
     }
     write_backend_headers(text, options, plain, false, "proxy", own);
 }

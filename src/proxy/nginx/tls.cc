@@ -199,7 +199,7 @@ void write_backend_tls(Text& text, const RenderOptions& options, std::string_vie
     };
     if (module == "grpc") write_backend_protocols(text, options, module);
     line_of("server_name", "on");
-    line_of("name", asked.host_header.empty() ? "$host" : own_tls_name(asked));
+    line_of("name", own_tls_name(asked).empty() ? "$host" : own_tls_name(asked));
     if (!asked.verify_backend.value_or(false)) return;
     line_of("verify", "on");
     line_of("verify_depth", std::to_string(nginx_certificates_between_max));

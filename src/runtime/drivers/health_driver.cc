@@ -87,6 +87,8 @@ CheckOutcome outcome_of_tls(const service::Check& check,
     if (end->succeeded()) return service::judge_tls_check(check, end->output);
     if (end->fate == CommandEnd::Fate::TimedOut) return failed_check(reason::timeout);
     const bool is_told = end->fate == CommandEnd::Fate::Exited && !end->output.empty();
+    if (is_told && end->output.starts_with(reason::untrusted))
+        return failed_check(reason::untrusted, std::string(service::words_of_reason(end->output)));
     return is_told ? failed_check(reason::code_mismatch, end->output)
                    : failed_check(reason::command_failed, end->fate_text());
 }

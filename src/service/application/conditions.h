@@ -60,7 +60,8 @@ inline constexpr std::string_view local = "Target.Local: only a balancer on its 
 inline constexpr std::string_view unreachable = "Target.Unreachable";
 /// The port answers without the node that announced it, so it may be another machine's.
 inline constexpr std::string_view node_missing = "Target.NodeMissing";
-/// These two are found by a balancer, and never announced.
+/// These three are found by a balancer, and never announced.
+inline constexpr std::string_view untrusted = "Target.UntrustedCertificate";
 inline constexpr std::string_view handshake_failed = "Target.TlsHandshakeFailed";
 inline constexpr std::string_view requests_fail = "Target.RequestsFail";
 inline constexpr std::string_view code_mismatch = "Target.ResponseCodeMismatch";

@@ -24,6 +24,7 @@ void conceal_local(std::vector<Application>& applications, Conditions& condition
             if (row.applies.announced == Announced::UnlessLocal) options.*row.member = {};
         });
         options.folder_prefix.clear();
+        options.tls_name.clear();
         application.options = SharedOptions(std::move(options));
         application.application_port = discard_port;
     }

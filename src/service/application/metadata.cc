@@ -10,7 +10,7 @@
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
 //    "permit":"…"}
-//   {"type":"load-balancer","scrimplb":8}
+//   {"type":"load-balancer","scrimplb":9}
 //
 // A balancer may have applications, too. Earlier versions and the original ignore them there.
 //

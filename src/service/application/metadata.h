@@ -119,7 +119,7 @@ inline constexpr std::size_t permit_bytes_max = 400;
 
 /// The value of "scrimplb" in a balancer's announcement. At level 1 it answers draining backends,
 /// and at level 3 calls (service/queries/calls.h). Each option's row has the level that knows it.
-inline constexpr std::uint64_t balancer_level = 8;
+inline constexpr std::uint64_t balancer_level = 9;
 
 /// What a node announces beside its role and its applications.
 struct AnnouncementExtras {

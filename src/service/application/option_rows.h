@@ -150,7 +150,9 @@ inline constexpr std::tuple option_rows = {
         option_key::verify_backend, &Options::verify_backend, codec::flag, option_role::essential,
         Since{1}, Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
         Shown::All,
-        "verify the certificate of an `https` or `grpcs` backend against `backend-ca-location`",
+        "verify the certificate of an `https` or `grpcs` backend against `backend-ca-location`. A "
+        "target with a host name is [verified automatically](tls.md#verify-a-targets-certificate) "
+        "once it has presented a trusted certificate, unless you set `false`",
         "false"},
     OptionRow{
         option_key::proxy_protocol, &Options::proxy_protocol, codec::flag, option_role::tuning,
@@ -333,6 +335,13 @@ inline constexpr std::tuple option_rows = {
               Shown::All,
               "[cache](cache.md) public pages for this time if the application sets no lifetime; "
               "implies `cache`"},
+    OptionRow{option_key::auth_check, &Options::auth_check, codec::path_or_off, option_role::tuning,
+              Since{9},
+              Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Shared),
+              Shown::All,
+              "a path that `forward-auth` must deny to anonymous visitors, or `off`. The site is "
+              "[closed](health.md#authentication-services) while the service allows that path; the "
+              "default is the front page"},
 };
 
 /// Calls `visit` with each row, in order.

@@ -232,6 +232,17 @@ Result<std::string> parse_host_and_port(std::string_view text) {
         [&](std::uint16_t port) { return *name + ":" + std::to_string(port); });
 }
 
+Result<std::string> parse_path_or_off(std::string_view text) {
+    if (text == auth_check_off) return std::string(text);
+    if (text.starts_with('/')) return parse_path(text);
+    return fail("must be a path that requires authentication, such as /admin, or off");
+}
+
+/// Accepts `false` too, because that turns other options off, and YAML 1.1 reads `off` as false.
+Result<Json> spell_path_or_off(const Json& typed) {
+    return typed == false || typed == "false" ? Json(auth_check_off) : canonical::text(typed);
+}
+
 /// `marks` are the characters besides letters and digits that mean nothing to a proxy there.
 Result<std::string> parse_own_path(std::string_view text, std::string_view marks,
                                    std::size_t chars_max) {
@@ -830,6 +841,9 @@ constexpr Codec<std::string> host = {
 constexpr Codec<std::string> host_and_port = {
     [](const Json& value) { return text_with(parse_host_and_port)(value); }, write_value,
     canonical::text, [] { return takes::text_of("name, or name and port"); }, R"("localhost:1")"};
+constexpr Codec<std::string> path_or_off = {
+    [](const Json& value) { return text_with(parse_path_or_off)(value); }, write_value,
+    spell_path_or_off, [] { return takes::text_of("path, or off"); }, R"("/admin")"};
 constexpr Codec<std::string> site_url = {
     [](const Json& value) { return text_with(parse_site_url)(value); }, write_value, spell_site_url,
     [] { return takes::text_of("domain or URL"); }, R"("https://b.example")"};

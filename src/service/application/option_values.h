@@ -78,6 +78,7 @@ extern const Codec<RateLimit> rate_limit;
 extern const Codec<std::uint32_t> request_count;  ///< From 1 to limited_requests_max.
 extern const Codec<std::string> host;             ///< An IP address or a domain.
 extern const Codec<std::string> host_and_port;
+extern const Codec<std::string> path_or_off;
 extern const Codec<std::string> site_url;
 extern const Codec<std::string> folder;
 extern const Codec<std::string> socket_path;

@@ -82,6 +82,8 @@ struct ForwardAuth {
     friend auto operator<=>(const ForwardAuth&, const ForwardAuth&) = default;
 };
 
+inline constexpr std::string_view auth_check_off = "off";
+
 /// Whether a client must pass `allow` and the login, or one of them.
 enum class Satisfy : std::uint8_t { All, Any };
 
@@ -95,7 +97,7 @@ struct Options {
     std::optional<Duration> connect_timeout{};        ///< Until a backend accepts a connection.
     std::optional<Duration> read_timeout{};           ///< Between two reads of a response.
     std::optional<Duration> send_timeout{};           ///< Between two writes of a request.
-    /// Verify the backend's certificate with the balancer's CA.
+    /// Verify the backend's certificate with the balancer's CA. Unset: see trusted_targets.h.
     std::optional<bool> verify_backend{};
     std::optional<bool> proxy_protocol{};  ///< Send the client's address with the PROXY protocol.
     std::vector<Network> allow{};          ///< Only these clients are admitted.
@@ -148,6 +150,11 @@ struct Options {
     std::optional<bool> cache{};
     /// How long a public page stays fresh if its application does not say. It implies `cache`.
     std::optional<Duration> cache_lifetime{};
+    /// The path at which `forward_auth` must reject an anonymous visitor, or auth_check_off.
+    std::string auth_check{};
+    /// Not an option. A backend announces its TLS target here as NAME:PORT. In a route, this is the
+    /// TLS server name, if it differs from the Host header (service/routing/trusted_targets.h).
+    std::string tls_name{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -238,6 +245,7 @@ inline constexpr std::string_view backend_keepalive = "backend-keepalive";
 inline constexpr std::string_view underscore_headers = "underscore-headers";
 inline constexpr std::string_view cache = "cache";
 inline constexpr std::string_view cache_lifetime = "cache-lifetime";
+inline constexpr std::string_view auth_check = "auth-check";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

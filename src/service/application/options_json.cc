@@ -38,6 +38,7 @@ const Value& value_of(const std::optional<Value>& member) {
 /// Longer values are announced under this key.
 constexpr std::size_t value_chars_at_level_1 = 500;
 constexpr std::string_view long_headers_key = "long-response-headers";
+constexpr std::string_view tls_name_key = "tls-name";
 
 /// Whether the option is set, and to something else than its default.
 template <class Row>
@@ -142,6 +143,7 @@ std::string members_text(const Options& options, const std::vector<Header>& long
         json.key(long_headers_key);
         codec::response_headers.write(json, long_headers);
     }
+    if (!options.tls_name.empty()) json.field(tls_name_key, options.tls_name);
     json.end_object();
     const std::string object = std::move(json).take();
     const std::string members = object.substr(1, object.rfind('}') - 1);
@@ -232,6 +234,11 @@ Result<Options> parse_options(const Json& object) {
     if (const auto read = read_long_headers(object, options.response_headers); !read) {
         return fail(std::string(long_headers_key) + ": " +
                     printable_message(read.error().message, shown_fault_chars_max));
+    }
+    if (present.contains(tls_name_key)) {
+        auto name = codec::host_and_port.read(object.at(tls_name_key));
+        if (!name) return fail(std::string(tls_name_key) + ": is not a host name");
+        options.tls_name = *std::move(name);
     }
     return options;
 }

@@ -46,7 +46,7 @@ inline constexpr Duration check_timeout_default = std::chrono::seconds{2};
 
 struct Check {
     CheckKind kind = CheckKind::Tcp;
-    bool tls = false;        ///< Any certificate is accepted. Tcp: only the handshake is made.
+    bool tls = false;        ///< Tcp: only the handshake is made.
     bool is_remote = false;  ///< Of another machine, so its loopback address cannot be tried.
     std::uint16_t port = 0;
     std::optional<Endpoint> address{};  ///< Its port is ignored; nullopt: the advertised address.
@@ -68,6 +68,10 @@ struct Check {
     bool accepts_loopback = false;
     bool refuses_ipv6_loopback = false;  ///< In spite of that: a tunnel does not forward to it.
     bool keeps_head = false;             ///< Http: a successful outcome has the response's head.
+    /// With TLS: the certificate must be valid for these authorities. Empty: any is accepted.
+    std::string ca_file{};
+    std::string tls_name{};             ///< With TLS: replaces `host` in the handshake.
+    bool sends_proxy_protocol = false;  ///< With TLS: a PROXY header precedes the handshake.
     friend bool operator==(const Check&, const Check&) = default;
 };
 
@@ -114,7 +118,8 @@ inline constexpr std::size_t check_answer_bytes_max = std::size_t{64} << 10;
 //
 // `to` is where it connects, whatever the URL names; the name in the URL is for TLS. `body` is
 // Base64; with one the request is a POST over HTTP/2. With an empty `target` there is no request.
-// After a failure the output is its cause, and the exit status is 1.
+// After a failure the output is its cause, and the exit status is 1. With `ca_file` the certificate
+// is verified, and the cause of a rejection begins with reason::untrusted.
 
 /// The program and the argument that makes it read such a request.
 inline constexpr std::string_view tls_check_program = "scrimplb-fetch";

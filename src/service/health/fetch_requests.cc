@@ -14,6 +14,8 @@ void visit_fields(StructFields& json, TlsCheckRequest& request) {
     json.required("to", request.to);
     json.required("target", request.target, any_text);
     json.required("milliseconds", request.milliseconds);
+    json.unless_empty("ca_file", request.ca_file, any_text);
+    json.unless_empty("proxy_protocol", request.proxy_protocol);
 }
 
 static void visit_fields(StructFields& json, PresentedRequest::Site& site) {

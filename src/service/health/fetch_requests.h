@@ -21,6 +21,8 @@ struct TlsCheckRequest : PostRequest {
     std::string to{};
     std::string target{};
     std::uint32_t milliseconds = 0;
+    std::string ca_file{};
+    bool proxy_protocol = false;
 };
 void visit_fields(StructFields& json, TlsCheckRequest& request);
 

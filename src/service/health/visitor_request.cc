@@ -39,7 +39,8 @@ Check with_proxy_headers(Check check, const Application& application) {
     return check;
 }
 
-std::optional<Check> visitor_request(const Application& application, const char* user_agent) {
+std::optional<Check> visitor_request(const Application& application, const char* user_agent,
+                                     const std::string& ca_file) {
     const Options& options = *application.options;
     if (!uses_port(options) || !has_requests(application) || is_grpc(application.protocol) ||
         options.proxy_protocol == true)
@@ -54,6 +55,8 @@ std::optional<Check> visitor_request(const Application& application, const char*
          .statuses = {{200, 499}},
          .timeout = first_response_timeout},
         application);
+    check.tls_name = options.tls_name;
+    if (options.verify_backend == true) check.ca_file = ca_file;
     if (check.host.empty()) check.host = "any" + application.domains.front().text().substr(1);
     return check;
 }

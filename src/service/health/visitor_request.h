@@ -6,6 +6,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "service/application/application.h"
 #include "service/health/check.h"
@@ -19,8 +20,10 @@ inline constexpr Duration first_response_timeout = std::chrono::seconds{8};
 [[nodiscard]] Check with_proxy_headers(Check check, const Application& application);
 
 /// Returns a GET of the site's own URL, which passes with any status below 500. Returns nothing if
-/// the application does not accept plain HTTP requests on a port.
+/// the application does not accept plain HTTP requests on a port. With `ca_file`, the request
+/// follows `verify-backend`, because `request-headers` may contain a secret.
 [[nodiscard]] std::optional<Check> visitor_request(const Application& application,
-                                                   const char* user_agent);
+                                                   const char* user_agent,
+                                                   const std::string& ca_file = "");
 
 }  // namespace scrimp::service

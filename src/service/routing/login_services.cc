@@ -48,7 +48,7 @@ std::optional<LoginTls> login_tls_of(const Application& service) {
     std::string host =
         options.host_header.empty() ? service.domains.front().text() : options.host_header;
     replace_all(host, "*", "any");
-    return LoginTls{std::move(host), options.verify_backend.value_or(false)};
+    return LoginTls{std::move(host), options.verify_backend.value_or(false), options.tls_name};
 }
 
 }  // namespace

@@ -1,10 +1,14 @@
 #include "service/routing/login_watch.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
+#include "base/ascii.h"
+#include "service/application/conditions.h"
 #include "service/application/option_values.h"
 #include "service/routing/places.h"
+#include "text/json_fields.h"
 
 namespace scrimp::service {
 namespace {
@@ -25,12 +29,16 @@ Application login_site(const Name& name, std::uint16_t port, const Domain& domai
 
 std::vector<Application> login_sites(const Application& application) {
     const auto& login = application.options->forward_auth;
-    if (!login) return {};
+    const std::string& checked = application.options->auth_check;
+    if (!login || checked == auth_check_off) return {};
     std::vector<Application> sites;
-    for (const std::string& path : paths_of(application)) {
-        const bool is_open = std::ranges::any_of(login->open_paths, [&](const std::string& open) {
+    for (const std::string& path :
+         checked.empty() ? paths_of(application) : std::span(&checked, 1)) {
+        const auto contains_path = [&path](const std::string& open) {
             return is_path_within(without_slash(path), without_slash(open));
-        });
+        };
+        const bool is_open =
+            std::ranges::any_of(login->open_paths, contains_path) && checked.empty();
         for (const Domain& domain : application.domains) {
             if (is_open || sites.size() == login_sites_max) break;
             sites.push_back(
@@ -68,9 +76,25 @@ Result<Application> read_login_question(LoginQuestion question) {
     return login_site(*name, *port, *domain, *path, {service->folded(), *service_path});
 }
 
+Result<Application> read_login_object(const Json& object) {
+    LoginQuestion question;
+    for (const auto& [key, value] : object.items()) question[key] = plain_text_of(value);
+    return read_login_question(std::move(question));
+}
+
+LoginVerdict login_verdict(bool is_allowed, std::string_view failure) {
+    if (is_allowed) return LoginVerdict::Admits;
+    if (!failure.starts_with(reason::code_mismatch)) return LoginVerdict::Unknown;
+    const int status = ascii::parse_integer<int>(words_of_reason(failure)).value_or(0);
+    const bool is_overloaded = status == 408 || status == 429;
+    return status >= 300 && status < 500 && !is_overloaded ? LoginVerdict::Refuses
+                                                           : LoginVerdict::Unknown;
+}
+
 void visit_fields(StructFields& json, LoginAnswer& answer) {
     json.required("answered", answer.is_answered);
     json.required("admits", answer.admits);
+    json.unless_empty("closed", answer.is_closed);
 }
 
 void LoginWatch::set_sites(Instant now, const std::vector<Application>& sites) {
@@ -88,12 +112,21 @@ bool LoginWatch::handle_verdict(Instant now, const Application& site, LoginVerdi
     const auto known = sites_.find(site);
     if (known == sites_.end()) return false;
     Watched& watched = known->second;
-    watched.pause = verdict == LoginVerdict::Refuses ? login_check_pauses.longest
-                                                     : login_check_pauses.after(watched.pause);
-    watched.due = now + watched.pause;
-    if (verdict == LoginVerdict::Unknown) return false;
-    const bool is_open = verdict == LoginVerdict::Admits;
-    return std::exchange(watched.is_open, is_open) != is_open;
+    const bool is_news =
+        verdict != LoginVerdict::Unknown && std::exchange(watched.verdict, verdict) != verdict;
+    const bool refuses = verdict == LoginVerdict::Refuses;
+    watched.pause = refuses ? Duration::zero() : login_check_pauses.after(watched.pause);
+    watched.due = now + (refuses ? login_check_interval : watched.pause);
+    return is_news;
+}
+
+void LoginWatch::handle_hint(Instant now, const Application& site, LoginVerdict verdict) {
+    advance(latest_, now);
+    const auto known = sites_.find(site);
+    if (known == sites_.end() || known->second.due == never || verdict == LoginVerdict::Unknown)
+        return;
+    if ((verdict == LoginVerdict::Refuses) != (known->second.verdict == LoginVerdict::Refuses))
+        known->second.due = now;
 }
 
 void LoginWatch::handle_deadline(Instant now) {
@@ -117,10 +150,11 @@ Instant LoginWatch::next_deadline() const {
     return next;
 }
 
-std::vector<Application> LoginWatch::open() const {
-    std::vector<Application> sites;
+std::vector<OpenLogin> LoginWatch::open() const {
+    std::vector<OpenLogin> sites;
     for (const auto& [site, watched] : sites_) {
-        if (watched.is_open) sites.push_back(site);
+        if (watched.verdict != LoginVerdict::Refuses)
+            sites.push_back({site, watched.verdict == LoginVerdict::Closed});
     }
     return sites;
 }

@@ -19,6 +19,10 @@ std::vector<std::string_view> differing_keys(const Application& a, const Applica
             return;
         if (*a.options.*row.member != *b.options.*row.member) keys.push_back(row.key);
     });
+    // A balancer verifies such a target by default (trusted_targets.h).
+    if (!a.options->tls_name.empty() && !a.options->verify_backend &&
+        b.options->verify_backend == true)
+        std::erase(keys, option_key::verify_backend);
     return keys;
 }
 

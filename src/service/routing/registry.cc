@@ -200,6 +200,8 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     state.sites.merge(routing.records, [](const std::string&) { return false; });
     state.failovers.restore(now, routing.failovers);
     state.caches.restore(routing.caches);
+    state.targets.restore(routing.targets);
+    state.logins = routing.logins.value_or(LoginFindings());
     state.lost_guards = routing.lost_guards;
     if (state.lost_guards) {
         state.served_before_loss =
@@ -226,6 +228,7 @@ void Registry::restore(Instant now, const std::vector<SnapshotMember>& backends,
     state.await_cluster(now);
     state.seat_holders(backends);
     state.rebuild();
+    if (!routing.logins) state.exempt_logins();
 }
 
 void Registry::note_waiting(std::vector<SnapshotMember>& backends) const {
@@ -552,6 +555,12 @@ std::vector<UpstreamStatus> Registry::statuses() const {
             each.note = "kept: it is slow, but still completes requests";
         }
         state_->failovers.describe(each);
+        const std::string* const untrusted =
+            state_->targets.rejection(each.application->name, each.endpoint);
+        if (untrusted != nullptr && each.in_rotation) {
+            each.condition = {Availability::Unhealthy, *untrusted};
+            each.is_outlier = true;
+        }
         const Condition* const said =
             state_->maintenance.find(each.member_name, each.application->name.text());
         if (said == nullptr) continue;

@@ -155,6 +155,16 @@ class Registry {
     /// Promises a call of handle_changes() for each digest that a member announces. From then on,
     /// a member's sites are not routed before its changes have arrived.
     void expect_changes();
+    /// Turns on TrustedTargets, and promises to run the checks of poll_certificate_check(). Call
+    /// before restore().
+    void verify_targets();
+    /// These two call TrustedTargets::poll_check() and TrustedTargets::handle_results().
+    [[nodiscard]] std::optional<CertificateCheck> poll_certificate_check(Instant now);
+    void handle_certificates(Instant now, const TargetName& subject,
+                             const CertificateResults& results);
+    /// Closes or reopens one of login_sites(), after its service has allowed or rejected an
+    /// anonymous request.
+    void handle_login_check(Instant now, const Application& site, bool is_allowed);
     /// Takes another balancer's holders(), like its records.
     void handle_holders(Instant now, const std::string& balancer, std::vector<SiteHolder> holders);
     /// Likewise its records of applications with a standby.
@@ -232,6 +242,8 @@ class Registry {
         const std::string& member_name) const;
     /// For each login service that is not served, by its name: a site that needs it.
     [[nodiscard]] const std::map<std::string, SiteKey>& missing_logins() const;
+    [[nodiscard]] const LoginFindings& login_findings() const;
+    [[nodiscard]] const TrustedTargets& targets() const;
     /// `site` as the operator's rules change it, with the backends of its login service as
     /// upstreams. It need not be announced. Nothing if it would have no login or be closed, or if
     /// the member may not announce it. An empty name stands for any member.

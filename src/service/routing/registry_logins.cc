@@ -1,9 +1,11 @@
 // The last step of a table: gives each site with `forward-auth` the backends of its login service,
 // or closes all that needs the login, and marks the routes that share a domain with a login.
 #include <algorithm>
+#include <set>
 
 #include "base/sorted.h"
 #include "service/routing/login_services.h"
+#include "service/routing/login_watch.h"
 #include "service/routing/places.h"
 #include "service/routing/registry_state.h"
 
@@ -20,7 +22,61 @@ bool would_admit(const AdmissionConfig& admission, const std::string& member,
     });
 }
 
+/// Drops the findings of logins that were changed or removed. A site without a route keeps its
+/// finding, so that it is still closed when its backend or its service returns.
+void drop_stale_findings(LoginFindings& findings, const RoutingTable& table) {
+    if (findings.empty()) return;
+    std::set<Application> routed;
+    for (const Route& route : table.routes) {
+        for (Application& site : login_sites(route.application)) routed.insert(std::move(site));
+    }
+    std::erase_if(findings, [&](const auto& each) {
+        const Application& site = each.first;
+        const auto is_its_place = [&site](const Application& place) {
+            return place.name == site.name && place.listen_port == site.listen_port &&
+                   std::ranges::binary_search(place.domains, site.domains.front());
+        };
+        return !routed.contains(site) && std::ranges::none_of(table.closed, is_its_place);
+    });
+}
+
+bool is_closed_by(const LoginFindings& findings, const Application& application) {
+    if (findings.empty()) return false;
+    return std::ranges::any_of(login_sites(application), [&](const Application& site) {
+        const auto found = findings.find(site);
+        return found != findings.end() && found->second == LoginFinding::Closed;
+    });
+}
+
 }  // namespace
+
+void Registry::State::exempt_logins() {
+    const auto exempt = [this](const std::string& member, const Application& application) {
+        std::vector<Application> parts = with_rules(member, application);
+        if (parts.empty()) parts.push_back(application);
+        for (const Application& part : parts) {
+            for (Application& site : login_sites(part))
+                logins.emplace(std::move(site), LoginFinding::Exempt);
+        }
+    };
+    for (const auto& [name, backend] : backends) {
+        for (const Application& each : backend.in_force().applications) exempt(name, each);
+    }
+    for (const SiteRecord& each : vacant) exempt("", each.application);
+    sites.visit_gaps([&](const RuleRecord& rule) { exempt("", rule.application); });
+}
+
+void Registry::handle_login_check(Instant now, const Application& site, bool is_allowed) {
+    State& state = *state_;
+    advance(state.latest, now);
+    if (is_allowed ? state.logins.emplace(site, LoginFinding::Closed).second
+                   : state.logins.erase(site) > 0)
+        state.schedule_rebuild(now);
+}
+
+const LoginFindings& Registry::login_findings() const {
+    return state_->logins;
+}
 
 Result<LoginBackends> Registry::State::login_backends(const RoutingTable& next,
                                                       const Application& site) {
@@ -69,6 +125,7 @@ Result<LoginBackends> Registry::State::login_backends(const RoutingTable& next,
 void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
                                     std::span<const SiteMemory::Announced> announced) {
     missing_logins.clear();
+    drop_stale_findings(logins, next);
     // Also the logins of closed sites: their applications still trust the headers.
     LoginDomains domains;
     for (const SiteMemory::Announced& each : announced) domains.add(*each.application);
@@ -100,6 +157,10 @@ void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
                                        " is closed; " + login.error().message;
             for (const Upstream& each : route.upstreams)
                 build.refusals.add(each.member_name, site.name.text(), reason);
+            continue;
+        }
+        if (is_closed_by(logins, site)) {
+            route.lacks_login = route.login_allows_everyone = true;
             continue;
         }
         route.is_login_held = login->is_held;

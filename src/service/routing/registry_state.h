@@ -73,6 +73,9 @@ struct Registry::State {
     SlowUpstreams slow;
     Failovers failovers;
     SiteCaches caches;
+    TrustedTargets targets;
+    bool verifies_targets = false;
+    LoginFindings logins;
     std::vector<SiteRecord> vacant;
     std::map<std::string, std::int64_t> forgotten;
     std::int64_t remembered_at = 0;  ///< When members that are not confirmed were last known.
@@ -152,7 +155,12 @@ struct Registry::State {
     /// Decides between primaries and standbys, once `build` has all backends.
     void settle_failovers(TableBuild& build);
 
+    // registry_targets.cc
+    void settle_targets(RoutingTable& next, const TableBuild& build);
+
     // registry_logins.cc
+    /// Marks all known logins as LoginFinding::Exempt.
+    void exempt_logins();
     void settle_logins(RoutingTable& next, TableBuild& build,
                        std::span<const SiteMemory::Announced> announced);
     /// See choose_login_backends(). `site` has `forward-auth`.

@@ -134,6 +134,7 @@ void Registry::State::rebuild() {
         weakened_sites = close_weakened(next, served_before_loss, lost_guards->since, sites);
     }
     close_unfetched(next, build, now.announced);
+    settle_targets(next, build);
     settle_logins(next, build, now.announced);
     for (Application& closed : next.closed) remove_foreign(foreign, closed);
     std::erase_if(next.closed, [](const Application& each) { return each.domains.empty(); });
@@ -599,7 +600,9 @@ RoutingMemory Registry::memory() const {
             .records = state_->sites.records(),
             .failovers = state_->failovers.records(),
             .lost_guards = state_->lost_guards,
-            .caches = state_->caches.records()};
+            .caches = state_->caches.records(),
+            .logins = state_->logins,
+            .targets = state_->targets.records()};
 }
 
 void Registry::accept_lost_guards(Instant now) {

@@ -203,26 +203,35 @@ SharedOptions voted_options(const Share& share) {
     const SharedOptions& first = share.claims.front().application->options;
     const std::vector<std::string>& paths = share.application.options->paths;
     const auto agrees = [&](const Claim& claim) { return claim.application->options == first; };
-    if (std::ranges::all_of(share.claims, agrees) && first->paths == paths && !first->standby)
+    if (std::ranges::all_of(share.claims, agrees) && first->paths == paths && !first->standby &&
+        first->tls_name.empty())
         return first;
     const auto rank_of = [](const Claim& claim) {
         return std::pair(!is_standby(*claim.application) && !claim.only_guards, is_settled(claim));
     };
     const auto voting_rank = rank_of(std::ranges::max(share.claims, {}, rank_of));
     std::map<Options, std::size_t> votes;
+    bool has_tls_name = false;
     for (const Claim& claim : share.claims) {
         Options options = *claim.application->options;
         options.application_host.clear();  // It is in the endpoints.
         options.standby.reset();
+        has_tls_name |= !std::exchange(options.tls_name, {}).empty();
         options.paths = paths;
         votes[std::move(options)] += rank_of(claim) == voting_rank ? 1U : 0U;
     }
     std::vector<const Options*> ranked;
     ranked.reserve(votes.size());
     for (const auto& [options, count] : votes) ranked.push_back(&options);
+    const auto is_in_force = [&](const Options& options) {
+        if (share.incumbent == nullptr) return false;
+        Options routed = *share.incumbent->application.options;
+        routed.tls_name.clear();  // TrustedTargets sets these two after the vote.
+        if (has_tls_name && !options.verify_backend) routed.verify_backend.reset();
+        return routed == options;
+    };
     std::ranges::stable_sort(ranked, std::greater(), [&](const Options* each) {
-        return std::pair(votes.at(*each), share.incumbent != nullptr &&
-                                              *share.incumbent->application.options == *each);
+        return std::pair(votes.at(*each), is_in_force(*each));
     });
     Options settled = *ranked.front();
     merge_guards(settled, ranked);

@@ -30,6 +30,7 @@ struct Upstream {
 struct LoginTls {
     std::string host;  ///< For Host and the handshake, as `host-header` has it.
     bool verifies = false;
+    std::string tls_name{};  ///< Replaces `host` in the handshake; see Options::tls_name.
     friend auto operator<=>(const LoginTls&, const LoginTls&) = default;
 };
 
@@ -61,6 +62,8 @@ struct Route {
     /// The path has targets of its own, so those of the site around it receive no requests.
     bool has_own_targets = false;
     RouteCache cache{};
+    /// `lacks_login` is set because the service allows anonymous visitors, not because it is down.
+    bool login_allows_everyone = false;
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 

@@ -123,6 +123,8 @@ RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
     routing.is_incomplete = unreadable > 0 || value_at(memory, "truncated") == true;
     routing.failovers = read_failovers(memory);
     routing.caches = read_cache_records(memory);
+    routing.logins = read_login_findings(memory);
+    routing.targets = read_target_records(memory);
     for (const Json& entry : list_at(memory, "file-values")) {
         if (auto value = read_struct<FileValue>(entry))
             routing.file_values.push_back(*std::move(value));
@@ -211,6 +213,8 @@ std::string render_snapshot(const std::vector<SnapshotMember>& members,
     write_site_records(memory, routing.records);
     write_failovers(memory, routing.failovers);
     write_cache_records(memory, routing.caches);
+    if (routing.logins) write_login_findings(memory, *routing.logins);
+    write_target_records(memory, routing.targets);
     if (routing.lost_guards) memory["lost-guards"] = struct_json(*routing.lost_guards);
     for (const FileValue& each : routing.file_values)
         memory["file-values"].push_back(struct_json(each));

@@ -29,10 +29,12 @@
 #include "service/application/options_json.h"
 #include "service/routing/change_recorder.h"
 #include "service/routing/failovers.h"
+#include "service/routing/login_findings.h"
 #include "service/routing/lost_guards.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/site_caches.h"
 #include "service/routing/site_memory.h"
+#include "service/routing/trusted_targets.h"
 
 namespace scrimp::service {
 
@@ -66,6 +68,9 @@ struct RoutingMemory {
     bool lacks_changes = false;  ///< Stored changes could not be read, or there is no file.
     std::optional<LostGuards> lost_guards{};
     CacheRecords caches{};
+    /// Missing on a backend, and in the snapshot of a version that did not close such sites.
+    std::optional<LoginFindings> logins{};
+    TargetRecords targets{};
 };
 
 /// Both are empty in a snapshot of an earlier version.

@@ -22,3 +22,4 @@ services:
       - 'traefik.enable=true'
       - 'traefik.http.routers.wiki.rule=Host(`wiki.example`)'
       - 'traefik.http.routers.wiki.middlewares=sso@docker'
+      - 'scrimplb.auth-check=off'

@@ -164,8 +164,8 @@ class Canary(Feature):
 @feature
 class ForwardAuth(Feature):
     site = Site("login", 8006, ("b1", "b2"))
-    options = ("forward-auth", "underscore-headers")
-    flags = "--forward-auth auth/auth --underscore-headers"
+    options = ("forward-auth", "auth-check", "underscore-headers")
+    flags = "--forward-auth auth/auth --auth-check /admin --underscore-headers"
 
     def set_up(self) -> None:
         service = Site("auth", 8100, ("lb",))

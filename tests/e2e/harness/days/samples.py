@@ -37,7 +37,7 @@ def samples(folder: str, address: str, step: int) -> Options:
         "forward-auth": json.dumps({"application": "login", "path": login.PATH,
                                     "open-paths": ["/admin/hook"], "headers": ["x-team"]}),
         "client-ca": f"{folder}/chain.pem",
-        "satisfy": "any", "skip-auth-preflight": "true",
+        "satisfy": "any", "skip-auth-preflight": "true", "auth-check": "/admin",
         "response-headers": f"{MARK}={step}",
         "request-headers": json.dumps({"x-a": str(step), "x-c": None}),
         "weight": "50", "label": "new", "canary": '{"label": "new", "share": 40}',
