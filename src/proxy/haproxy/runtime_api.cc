@@ -256,12 +256,16 @@ bool are_alike(const service::Route* before, const service::Route* after) {
     const auto rendered = [](const service::Application& of) {
         return std::tie(of.name, of.listen_port, of.protocol, of.domains);
     };
+    const auto login = [](const service::Route* of) {
+        return std::tie(of->lacks_login, of->login_upstreams, of->login_tls, of->login_headers,
+                        of->is_login_held);
+    };
     const service::SharedOptions& had = before->application.options;
     const service::SharedOptions& has = after->application.options;
     return rendered(before->application) == rendered(after->application) &&
            (had == has || without_host(*had) == without_host(*has)) &&
            (!has->concurrency_limit || before->upstreams.size() == after->upstreams.size()) &&
-           before->is_held == after->is_held && before->is_login_held == after->is_login_held;
+           before->is_held == after->is_held && login(before) == login(after);
 }
 
 }  // namespace
