@@ -122,6 +122,14 @@ TEST_P(InputNote, proves_logins_with_and_without_their_note) {
     EXPECT_NE(refusal_of(text_of(table_, daemons_)), "");
 }
 
+TEST_P(InputNote, proves_the_server_name_of_a_verified_target) {
+    service::Application& site = table_.routes[0].application;
+    site = noted_application("a", R"({"verify-backend": true, "tls-name": "app.host.example"})");
+    site.protocol = service::Protocol::Https;
+    EXPECT_EQ(site.options->tls_name, "app.host.example");
+    EXPECT_EQ(refusal_of(text_of(table_, daemons_)), "");
+}
+
 TEST_P(InputNote, proves_routes_whose_requests_wait) {
     table_.routes[0].application =
         noted_application("a", R"({"forward-auth": {"application": "sso"}})");

@@ -6,7 +6,9 @@
 #include "admin/views/answers.h"
 #include "app/setup/balancer_queries.h"
 #include "app/setup/invitation.h"
+#include "app/setup/login_check.h"
 #include "app/setup/request.h"
+#include "problems/site_kinds.h"
 #include "service/acme/steps.h"
 #include "service/application/local.h"
 #include "service/input/site.h"
@@ -57,6 +59,18 @@ void visit_balancer(const service::Application& application, const std::string& 
     }
 }
 
+/// A balancer closes a site whose authentication service allows everyone. Waiting does not help.
+Problem closure_problem(const service::Application& application, const std::string& domain,
+                        const plan::SiteProbe& site, const NodeClient& node) {
+    constexpr int unavailable = 503;
+    if (std::ranges::none_of(site.balancers,
+                             [](const auto& each) { return each.status == unavailable; }))
+        return {};
+    const Result<void> rejects = check_login(application, domain, node);
+    if (rejects) return {};
+    return {&problems::auth_allows_everyone, application.name.text(), rejects.error().message};
+}
+
 }  // namespace
 
 plan::SiteProbe probe_site(const service::Application& application, const std::string& domain,
@@ -91,6 +105,7 @@ plan::SiteProbe probe_site(const service::Application& application, const std::s
         if (plan::needs_visit(application, probe)) visit_balancer(application, domain, probe);
         site.balancers.push_back(std::move(probe));
     }
+    site.problem = closure_problem(application, domain, site, node);
     return site;
 }
 

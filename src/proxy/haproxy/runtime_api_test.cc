@@ -153,6 +153,16 @@ TEST(HaproxyPatch, leaves_other_options_to_a_reload_but_not_what_backends_say_of
     EXPECT_FALSE(patch({before}, {stickier}));
 }
 
+TEST(HaproxyPatch, leaves_a_change_of_authentication_to_a_reload) {
+    const auto before = route_to("web", {{1, 100}});
+    auto closed = before;
+    closed.lacks_login = true;
+    EXPECT_FALSE(patch({before}, {closed}));
+    auto verified = before;
+    verified.login_tls = {"sso.example", true};
+    EXPECT_FALSE(patch({before}, {verified}));
+}
+
 TEST(HaproxyPatch, cuts_what_it_says_into_lines_that_haproxy_reads) {
     Hosts hosts = {{1, 100}};
     std::string state = line_of("scrimp_web", 1, 1, true, 100);
