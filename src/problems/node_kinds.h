@@ -35,13 +35,13 @@ inline constexpr ProblemKind guard_overridden{
     "backend's access rules. To use the backend's rules, remove the balancer's rule."};
 
 inline constexpr ProblemKind guard_bypassed{
-    "guard-bypassed", ProblemSeverity::Warning, "A published container port bypasses access rules",
-    "The site has access rules, but its container publishes a port that may be reachable from the "
-    "Internet. Visitors can connect to that port directly, and `ufw` does not block ports that "
-    "Docker publishes. If the container runs on a balancer or behind the tunnel, remove the "
-    "published port. With a rootless engine, publish it on 127.0.0.1 instead. If a balancer on "
-    "another machine connects to the port, publish it on the private address, as in `-p "
-    "10.0.0.6:8080:80`."};
+    "guard-bypassed", ProblemSeverity::Error, "A public port bypasses access rules",
+    "The site has access rules, but its application listens on a public address, or its container "
+    "publishes a port there. Visitors can connect to that port directly, and `ufw` does not block "
+    "ports that Docker publishes. Bind the application to 127.0.0.1 or to a private address, or "
+    "run `scrimplb close-port PORT` on its machine. Scrimp LB cannot see a provider's or router's "
+    "firewall. If such a firewall blocks the port, list the port in the node's setting "
+    "`firewalled-ports`."};
 
 inline constexpr ProblemKind container_not_served{
     "container-not-served", ProblemSeverity::Warning, "A container cannot be served",

@@ -12,7 +12,16 @@ static void visit_fields(StructFields& json, PortRules& rules) {
     json.unless_empty("uncertain", rules.is_uncertain);
 }
 
+static void visit_fields(StructFields& json, PublicPort& port) {
+    std::string address = port.address.text();
+    json.required("address", address);
+    port.address = parse_endpoint(address).value_or(port.address);
+    json.unless_empty("udp", port.is_udp);
+    json.unless_empty("blocked", port.is_blocked);
+}
+
 void visit_fields(StructFields& json, FirewallRules& rules) {
+    json.unless_empty("public-ports", rules.public_ports, {.entries = service::applications_max});
     json.required("ports", rules.ports, {.entries = service::applications_max});
 }
 

@@ -8,6 +8,7 @@
 
 #include "admin/doctor/doctor.h"
 #include "admin/judgement/barriers.h"
+#include "base/endpoint.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::admin {
@@ -21,8 +22,16 @@ struct PortRules {
     bool allows_private = false;  ///< A rule without a port allows a private network or a VPN.
     bool is_uncertain = false;    ///< A rule without this port may allow visitors.
 };
+/// A public address at which an application listens. The response sets `is_blocked`.
+struct PublicPort {
+    Endpoint address{};
+    bool is_udp = false;
+    bool is_blocked = false;  ///< The firewall rejects clients that no rule names.
+    friend bool operator==(const PublicPort&, const PublicPort&) = default;
+};
 struct FirewallRules {
     std::vector<PortRules> ports{};
+    std::vector<PublicPort> public_ports{};
 };
 void visit_fields(StructFields& json, FirewallRules& rules);
 

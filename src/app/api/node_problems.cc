@@ -11,7 +11,6 @@
 #include "admin/judgement/entrance.h"
 #include "admin/judgement/proxy_problems.h"
 #include "app/api/container_notes.h"
-#include "app/api/published_ports.h"
 #include "app/config/sections.h"
 #include "app/engines/common/listening_ports.h"
 #include "app/engines/engines.h"
@@ -19,7 +18,6 @@
 #include "plan/sites/shared_options.h"
 #include "problems/node_kinds.h"
 #include "problems/proxy_kinds.h"
-#include "providers/providers.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -70,21 +68,6 @@ void add_config_problems(const AdminSources& sources, std::vector<Problem>& all)
                                    config.load_balancer ? "balancer" : "backend")});
     }
     append_problems(all, container_approval_notes(config.containers, config.load_balancer));
-}
-
-/// Lists the network interfaces only if a container publishes a port.
-std::vector<Problem> bypassed_guard_problems(const Config& config, const std::string& address) {
-    const std::vector<ContainerStatus>& containers = config.containers.containers;
-    if (std::ranges::all_of(containers, [](const auto& each) { return each.published.empty(); }))
-        return {};
-    MachineReach machine{.is_balancer = config.load_balancer,
-                         .is_behind_tunnel = config.has_only_tunnel()};
-    if (const auto advertised = parse_endpoint(address)) machine.advertised = *advertised;
-    const auto interfaces = providers::enumerate_network();
-    for (const auto& each : interfaces.value_or(std::vector<providers::InterfaceAddress>())) {
-        if (each.up) machine.addresses.push_back(each.address);
-    }
-    return published_port_problems(containers, config.applications, machine);
 }
 
 /// Returns 0 if the kernel's module is not loaded. The read needs no privilege and does not block.
@@ -140,7 +123,7 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
                                            const admin::StatusView& view) {
     std::vector<Problem> all;
     add_config_problems(sources, all);
-    append_problems(all, bypassed_guard_problems(sources.live.config(), view.address));
+    append_problems(all, sources.open_ports());
     all.push_back(sources.disk_problem());
     all.push_back(sources.alert_problem());
     all.push_back(

@@ -66,6 +66,7 @@ void NotifyDriver::check(Instant now) {
     std::ranges::move(admin::alerts_of(status.now, status.judged, status.certificates,
                                        sources_.balancer->proxy().certificates().problems()),
                       std::back_inserter(alerts));
+    std::ranges::move(sources_.open_port_alerts(), std::back_inserter(alerts));
     std::ranges::move(balancer_alerts(now), std::back_inserter(alerts));
     const std::vector<admin::Alert> due = notifier_.update(now, alerts, rank);
     sender_.store_open_alerts(notifier_.open_alerts());

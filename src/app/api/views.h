@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/notifier.h"
 #include "admin/views/applications.h"
 #include "admin/views/event_log.h"
 #include "admin/views/site_rows.h"
@@ -73,6 +74,11 @@ struct AdminSources {
     };
     admin::EvidenceSource evidence = [](const auto&) { return admin::VisitorEvidence(); };
     std::function<Problem()> alert_problem = [] { return Problem(); };
+    /// See ExposureDriver::problems().
+    std::function<std::vector<Problem>()> open_ports = [] { return std::vector<Problem>(); };
+    std::function<std::vector<admin::Alert>()> open_port_alerts = [] {
+        return std::vector<admin::Alert>();
+    };
 };
 
 /// For how long a peer is told whose packets cannot be read. A node that wants to join tries every

@@ -176,6 +176,8 @@ struct LiveSettings {
     NotifyTarget notify;  ///< The top-level key. See Config::notify_target().
     /// How long a balancer must be gone before `notify` reports it. A slow VPS reboots sooner.
     Duration notify_delay = std::chrono::minutes{5};
+    /// Ports of guarded applications that the owner does not want reported as open.
+    std::vector<std::uint16_t> firewalled_ports;
     friend bool operator==(const LiveSettings&, const LiveSettings&) = default;
 };
 

@@ -23,6 +23,7 @@ using BalancerRow = KeyRow<LoadBalancerConfig>;
 // The tables that a section is joined from, each in the file of its name.
 
 [[nodiscard]] std::span<const NodeRow> admin_socket_rows();
+[[nodiscard]] std::span<const NodeRow> firewalled_ports_rows();
 [[nodiscard]] std::span<const NodeRow> gossip_rows();
 [[nodiscard]] std::span<const NodeRow> notify_rows();
 [[nodiscard]] std::span<const NodeRow> seeds_rows();

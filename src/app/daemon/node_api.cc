@@ -30,6 +30,9 @@ void RunningNode::open_api() {
     add_purge_route(api_.router, sources, peers_.balancers, peers_.calls,
                     [this] { return absent_balancers(); });
     start_notifications(sources);
+    api_.exposure = std::make_unique<ExposureDriver>(
+        ExposureDriver::Parts{api_.router, sources, peers_.balancers, peers_.calls, notify},
+        api_.alerts->open_alerts());
     start_monitoring(sources);
     add_site_route(api_.router, sources, peers_.balancers, peers_.calls);
     add_connections_route(api_.router, sources, files_, peers_.balancers, peers_.calls);
@@ -142,7 +145,9 @@ AdminSources RunningNode::admin_sources() {
                                        : std::vector<admin::Barrier>();
             },
         .evidence = [this](const auto& status) { return balancing_.visits->evidence(status); },
-        .alert_problem = [this] { return api_.alerts->problem(); }};
+        .alert_problem = [this] { return api_.alerts->problem(); },
+        .open_ports = [this] { return api_.exposure->problems(); },
+        .open_port_alerts = [this] { return api_.exposure->alerts(); }};
 }
 
 NodeActions RunningNode::node_actions() {

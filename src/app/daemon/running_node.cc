@@ -401,6 +401,7 @@ void RunningNode::apply(const Config& config) {
 
 /// Announces our applications and their conditions, if they have changed.
 void RunningNode::announce() {
+    if (api_.exposure) api_.exposure->touch();
     const Result<bool> changed =
         announcer_.update(live_.config(), backend(), peers_.records->changes().digest());
     // The configuration was checked when it was read, so this is unexpected.

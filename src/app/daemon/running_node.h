@@ -19,6 +19,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/api/evaluation_driver.h"
+#include "app/api/exposure_driver.h"
 #include "app/api/login_driver.h"
 #include "app/api/notify_driver.h"
 #include "app/api/offline_driver.h"
@@ -134,6 +135,7 @@ class RunningNode {
         std::unique_ptr<NotifySender> alerts{};
         std::unique_ptr<LoginDriver> logins{};
         std::unique_ptr<EvaluationDriver> evaluations{};
+        std::unique_ptr<ExposureDriver> exposure{};
     };
 
     [[nodiscard]] ClusterSession* session() const { return cluster_.session.get(); }

@@ -68,7 +68,7 @@ constexpr const char* keys_without_secrets =
     "template timeout tls-chain-location tls-key-location tls-profile to token-file "
     "type unavailable-share-max verify-backend verify-incoming verify-outgoing weight "
     "www rate-limit http3 public-https-port skip-auth-preflight traffic-metrics "
-    "public-dns zone zone-id names ttl key-file ";
+    "firewalled-ports public-dns zone zone-id names ttl key-file ";
 
 TEST(RedactedKeys, are_shown_as_far_as_they_hold_no_secret) {
     const admin::Redaction redaction(all_keys());

@@ -1,4 +1,4 @@
-// Who can connect to the ports of this machine: the balancers must, and visitors must not.
+// Advice on the ports that this machine's firewall must allow.
 #pragma once
 
 #include "app/commands/node_client.h"
@@ -16,8 +16,5 @@ namespace scrimp::app {
 /// has not mentioned.
 void report_port_to_open(const service::Application& application, const NodeClient& node,
                          const CommandOptions& command);
-
-/// Warns if the application has a guard, and visitors can go around it at a public address.
-void warn_of_public_port(const service::Application& application);
 
 }  // namespace scrimp::app

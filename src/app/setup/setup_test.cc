@@ -158,8 +158,6 @@ TEST(Firewalls, of_a_backend_are_opened_for_each_balancer_alone) {
     EXPECT_EQ(firewall_doubt(
                   {{.number = 8080, .from = {*parse_ip("10.0.0.5"), *parse_ip("10.0.0.8")}}}, ufw),
               "ufw has no rule for port 8080: ufw allow from 10.0.0.8 to any port 8080 proto tcp");
-    EXPECT_FALSE(seems_open_to_all(8080, ufw));
-    EXPECT_TRUE(seems_open_to_all(22, ufw));
 }
 
 TEST(Grants, bring_shared_settings_and_no_credentials) {

@@ -5,6 +5,7 @@
 
 #include "app/commands/guard_file.h"
 #include "app/setup/balancer_queries.h"
+#include "app/setup/close_port.h"
 #include "app/setup/exposure.h"
 #include "app/setup/login_check.h"
 #include "app/setup/site_files.h"
@@ -101,6 +102,8 @@ class SiteDriver {
             } else if (const auto* const step = std::get_if<plan::RunStep>(&*action)) {
                 run_step(*step);
             } else {
+                if (has_loaded_ && !removes())
+                    offer_to_close_ports(site_.domain, node_.client, command_);
                 return std::get<plan::ExitCommand>(*action).status;
             }
         }
@@ -143,6 +146,7 @@ class SiteDriver {
             case Remove:
                 return finish({site_.removal.remove()});
             case Load:
+                has_loaded_ = true;
                 return finish({load()});
             case AwaitServed:
                 return finish(command_.dry_run ? check_balancers() : await_balancers());
@@ -244,8 +248,6 @@ class SiteDriver {
     }
 
     [[nodiscard]] Result<void> check_side_effects() const {
-        for (const SiteChange& change : site_.changes)
-            std::ranges::for_each(changed_applications(change), warn_of_public_port);
         return confirm_changes(site_.verb, {.lost_logins = login_services_.lost_logins()}, {},
                                command_);
     }
@@ -300,6 +302,7 @@ class SiteDriver {
     plan::SiteApply machine_;
     gid_t group_ = 0;  ///< The group that may read the node's files.
     bool has_ordered_certificate_ = false;
+    bool has_loaded_ = false;
 };
 
 }  // namespace

@@ -184,7 +184,7 @@ constexpr auto foreign_command_rows = std::to_array<ForeignCommand>({
            "To protect a site with basic auth, name all of its users. The command asks for their "
            "passwords:\n$ scrimplb set {site} basic-auth {user}"),
     advice("firewall|ufw|ports",
-           "Scrimp LB does not change your firewall. This checks it, and "
+           "Scrimp LB does not open ports in your firewall. This checks it, and "
            "prints the rules that you need:\n$ scrimplb doctor"),
     advice("notify|alert|alerts|notifications|webhook",
            "To get a message when a site goes down:\n$ scrimplb set notify {url}"),

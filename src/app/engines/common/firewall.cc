@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/reach/closed_ports.h"
 #include "base/ascii.h"
 #include "base/lines.h"
 #include "base/replace.h"
@@ -91,12 +92,17 @@ struct ActiveFirewall {
     std::string rules;
 };
 
-/// Their rules name ports and the interface, and open none of them in another table.
-std::string without_tunnel_tables(std::string rules) {
-    for (const char* const name : {service::tunnel_table_name, service::fallback_table_name}) {
-        const std::size_t begin = rules.find(std::string("table ip ") + name + " {");
-        if (begin != std::string::npos) rules.erase(begin, rules.find("\n}", begin) - begin);
-    }
+/// Removes the nftables tables whose heading begins with `heading`.
+void erase_tables(std::string& rules, const std::string& heading) {
+    for (std::size_t begin = 0; (begin = rules.find(heading, begin)) != std::string::npos;)
+        rules.erase(begin, rules.find("\n}", begin) - begin);
+}
+
+/// Our tables name ports and the tunnel's interface, but do not open them in another table.
+std::string without_own_tables(std::string rules) {
+    for (const char* const name : {service::tunnel_table_name, service::fallback_table_name})
+        erase_tables(rules, fmt::format("table ip {} {{", name));
+    erase_tables(rules, fmt::format("table inet {} {{", admin::closed_ports_table));
     return rules;
 }
 
@@ -104,7 +110,7 @@ std::string listed_rules(const Firewall& firewall, const AskProgram& ask) {
     std::vector<std::string> argv;
     for (std::string_view words = firewall.lists; !words.empty();)
         argv.emplace_back(take_word(words));
-    return without_tunnel_tables(ask(argv).value_or(""));
+    return without_own_tables(ask(argv).value_or(""));
 }
 
 std::optional<ActiveFirewall> dropping_firewall(const AskProgram& ask) {
@@ -258,6 +264,64 @@ void note_wider_rules(const InputRule& rule, admin::PortRules& port) {
     }
 }
 
+/// Lists only the rules that apply to the family of `address`.
+AskProgram asking_for_family(const Endpoint& address, const AskProgram& ask) {
+    return [&ask, is_ipv4 = address.is_ipv4()](std::vector<std::string> argv) {
+        if (!is_ipv4 && argv.front() == "iptables") argv.front() = "ip6tables";
+        return ask(argv).map([is_ipv4](std::string rules) {
+            replace_all(rules, "ufw6-", "ufw-");
+            erase_tables(rules, is_ipv4 ? "table ip6 " : "table ip ");
+            return rules;
+        });
+    };
+}
+
+/// Returns true unless the rule clearly does not open the port to everybody.
+bool may_open(const InputRule& rule, const admin::PublicPort& port) {
+    const std::string number = std::to_string(port.address.port);
+    if (rule.has(port.is_udp ? "tcp" : "udp") && !rule.has(port.is_udp ? "udp" : "tcp"))
+        return false;
+    const bool leaves_chain =
+        (rule.has("j g jump goto") && !rule.has("drop reject log return accept ts-input") &&
+         rule.text.find("-j ufw-") == std::string::npos) ||
+        rule.text.find("-j ufw-user-limit-accept") != std::string::npos;
+    if (!rule.accepts() && !rule.has("limit") && !leaves_chain) return false;
+    if (rule.has("drop reject log")) return false;
+    // These rules can match the port or the client without naming them.
+    if (rule.text.find_first_of("@!") != std::string::npos || rule.has("match-set") ||
+        (rule.has("established") && rule.has("new")))
+        return true;
+    if (rule.has(number)) {
+        const std::vector<Network> networks = networks_in(rule.text);
+        // A network that contains our address is probably the rule's destination.
+        return networks.empty() || is_allowed(port.address, networks);
+    }
+    InputRule accepting = rule;
+    accepting.words.emplace_back("accept");
+    admin::PortRules wider{.port = port.address.port};
+    note_wider_rules(accepting, wider);
+    return wider.is_uncertain || (!rule.has("dport dports") && rule.has(port.address.ip_text()));
+}
+
+bool blocks_strangers(const admin::PublicPort& port, const AskProgram& ask) {
+    const std::optional<ActiveFirewall> firewall =
+        dropping_firewall(asking_for_family(port.address, ask));
+    // firewalld lists only its default zone, and does not list the ports of its services.
+    return firewall && firewall->kind.name != "firewalld" &&
+           std::ranges::none_of(input_rules(firewall->rules),
+                                [&port](const InputRule& rule) { return may_open(rule, port); });
+}
+
+/// Describes the rule of `close-port` that blocks visitors, if there is one.
+std::string own_closing_rule(const FirewallPort& port, const AskProgram& ask) {
+    const std::string rule =
+        fmt::format("{} dport {} goto closed", port.is_tcp ? "tcp" : "udp", port.number);
+    if (!port.from.empty() ||
+        ask({"nft", "list", "ruleset"}).value_or("").find(rule) == std::string::npos)
+        return "";
+    return fmt::format("Scrimp LB has closed port {0}: scrimplb close-port {0} --undo", port.number);
+}
+
 AskProgram asking_once(const AskProgram& ask) {
     return [&ask, known = std::map<std::vector<std::string>, Result<std::string>>()](
                const std::vector<std::string>& argv) mutable {
@@ -270,6 +334,8 @@ AskProgram asking_once(const AskProgram& ask) {
 
 admin::FirewallRules read_firewall(admin::FirewallRules request, const AskProgram& ask) {
     const AskProgram once = asking_once(ask);
+    for (admin::PublicPort& each : request.public_ports)
+        each.is_blocked = blocks_strangers(each, once);
     for (admin::PortRules& each : request.ports) {
         each.closed = firewall_doubt({{each.port, each.is_udp, !each.is_udp}}, once);
         if (each.closed.empty()) continue;
@@ -286,6 +352,7 @@ admin::FirewallRules read_firewall(admin::FirewallRules request, const AskProgra
 std::string firewall_doubt(const std::vector<FirewallPort>& ports, const AskProgram& ask) {
     const AskProgram once = asking_once(ask);
     for (const FirewallPort& port : ports) {
+        if (std::string rule = own_closing_rule(port, once); !rule.empty()) return rule;
         if (std::string rule = dropping_rule(port, once); !rule.empty()) return rule;
     }
     const std::optional<ActiveFirewall> firewall = dropping_firewall(once);
@@ -321,12 +388,6 @@ std::string interface_doubt(const std::string& interface, const AskProgram& ask)
     replace_all(remedy, "INTERFACE", interface);
     return std::string(kind.name) + " has no rule for the interface " + interface + ": " + remedy +
            std::string(kind.then);
-}
-
-bool seems_open_to_all(std::uint16_t port, const AskProgram& ask) {
-    const std::optional<ActiveFirewall> firewall = dropping_firewall(ask);
-    return !firewall ||
-           has_rule(firewall->rules, port, [](const auto& networks) { return networks.empty(); });
 }
 
 }  // namespace scrimp::app

@@ -31,14 +31,12 @@ using AskProgram = std::function<Result<std::string>(std::vector<std::string> ar
 [[nodiscard]] std::string firewall_doubt(const std::vector<FirewallPort>& ports,
                                          const AskProgram& ask);
 
-/// Completes the rules of each port in `request`, and runs each program only once.
+/// Completes each port in `request`, and runs each program only once. A public port counts as
+/// blocked only if the firewall drops by default, and no rule might allow it for everybody.
 [[nodiscard]] admin::FirewallRules read_firewall(admin::FirewallRules request,
                                                  const AskProgram& ask);
 
 /// Like firewall_doubt(), for all that comes in by an interface.
 [[nodiscard]] std::string interface_doubt(const std::string& interface, const AskProgram& ask);
-
-/// False if a firewall drops by default, and each rule that names the port names an address too.
-[[nodiscard]] bool seems_open_to_all(std::uint16_t port, const AskProgram& ask);
 
 }  // namespace scrimp::app

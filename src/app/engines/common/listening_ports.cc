@@ -150,6 +150,12 @@ std::vector<PortHolder> find_port_holders(const std::vector<ListenPort>& ports) 
     return holders;
 }
 
+std::vector<admin::Listener> list_sockets(bool with_udp) {
+    std::vector<admin::Listener> sockets;
+    for (auto& [link, socket] : all_listening(with_udp)) sockets.push_back(std::move(socket));
+    return sockets;
+}
+
 std::vector<admin::Listener> find_listeners() {
     return with_holders(all_listening(true));
 }

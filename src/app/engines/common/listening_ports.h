@@ -44,6 +44,9 @@ struct PortHolder {
 /// listed.
 [[nodiscard]] std::vector<admin::Listener> find_listeners();
 
+/// Like find_listeners(), but does not look for the processes, which is much faster.
+[[nodiscard]] std::vector<admin::Listener> list_sockets(bool with_udp);
+
 /// Returns only the sockets on `ports`.
 [[nodiscard]] std::vector<admin::Listener> find_listeners(const std::vector<ListenPort>& ports);
 
