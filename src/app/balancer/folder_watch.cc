@@ -66,6 +66,16 @@ bool denies_proxy(const std::filesystem::path& path, const struct stat& file, mo
     return user && !runtime::mode_allows(file, *user, access);
 }
 
+/// Opening a home directory would also open its other files to every local user.
+std::string unreadable_folder_fix(const std::filesystem::path& path, const std::string& site) {
+    if (path == "/root" || path.parent_path() == "/home") {
+        return fmt::format(
+            "Move the site's files below /srv, and run `scrimplb set {} folder PATH`.", site);
+    }
+    return fmt::format("Run `chmod o+{} {}`, or give that user access in another way.",
+                       path.extension() == ".html" ? "r" : "x", plan::shell_quoted(path.string()));
+}
+
 /// Returns the first part of the path that the proxy cannot enter or read, or an empty string. The
 /// daemon cannot assume the proxy's user as `serve` does, so it evaluates the modes.
 std::string unreadable_part(const std::filesystem::path& path, const std::string& program,
@@ -117,11 +127,9 @@ std::vector<Problem> FolderWatch::problems() const {
         const auto broken = broken_.find(folder);
         if (broken == broken_.end()) continue;
         if (const std::string& path = broken->second; !path.empty()) {
-            found.push_back(
-                {&problems::folder_unreadable, application,
-                 fmt::format("The proxy's user cannot read {}.", path),
-                 fmt::format("Run `chmod o+{} {}`, or give that user access in another way.",
-                             path.ends_with(".html") ? "r" : "x", plan::shell_quoted(path))});
+            found.push_back({&problems::folder_unreadable, application,
+                             fmt::format("The proxy's user cannot read {}.", path),
+                             unreadable_folder_fix(path, site)});
             continue;
         }
         found.push_back(
