@@ -71,6 +71,18 @@ Result<void> check_local_path(const service::Application& application, const Con
                 (is_folder ? "/srv" : "/run"));
 }
 
+std::map<std::string, std::string> real_folders(
+    std::span<const service::Application> applications) {
+    std::map<std::string, std::string> real;
+    for (const service::Application& each : applications) {
+        const std::string& folder = each.options->folder;
+        std::error_code error;
+        const std::string resolved = std::filesystem::canonical(folder, error);
+        if (!error && resolved != folder) real[folder] = resolved;
+    }
+    return real;
+}
+
 void warn_of_php_files(const service::Application& application) {
     namespace fs = std::filesystem;
     // A PHP application has such files near its top, and a folder of media may be very large.

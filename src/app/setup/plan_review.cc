@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "app/setup/listener.h"
 #include "base/sorted.h"
 #include "plan/sites/dropped_guards.h"
 #include "runtime/loop/timer.h"
@@ -117,6 +118,8 @@ ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service:
     std::vector<service::Application> own;
     std::ranges::transform(machine.facts.applications, std::back_inserter(own),
                            &plan::LocalApplication::application);
+    proposal.real_folders = real_folders(own);
+    proposal.real_folders.merge(real_folders(after));
     if (machine.recorded) {
         service::ChangeRecorder recorder(printable(machine.facts.node_name), "planned",
                                          *machine.recorded);

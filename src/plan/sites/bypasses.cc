@@ -51,9 +51,13 @@ std::string backend_of(const service::Application& application, const std::strin
                        application.protocol == service::Protocol::Udp ? "/udp" : "");
 }
 
-std::string resource_of(const service::Application& application, const std::string& path) {
+std::string resource_of(const service::Application& application, const std::string& path,
+                        const Proposal& proposal) {
+    const auto real = proposal.real_folders.find(application.options->folder);
+    const std::string& folder =
+        real == proposal.real_folders.end() ? application.options->folder : real->second;
     const std::string_view prefix = service::stripped_prefix(*application.options, path);
-    return fmt::format("{}{}", service::without_slash(application.options->folder),
+    return fmt::format("{}{}", service::without_slash(folder),
                        std::string_view(path).substr(std::min(prefix.size(), path.size())));
 }
 
@@ -72,7 +76,7 @@ Entrances find_entrances(const ClusterView& view, const std::string& member,
                 const service::RouteMatcher* const owner = view.sites.find(site);
                 if (owner == nullptr || owner->is_closed()) continue;
                 if (owner->application->name != application.name) continue;
-                std::string resource = resource_of(application, site.path);
+                std::string resource = resource_of(application, site.path, proposal);
                 entrances[backend].push_back(
                     {std::move(site), owner->application, std::move(resource),
                      names.contains(application.name.folded()), is_member});

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -41,6 +42,8 @@ struct Proposal {
     /// port.
     std::uint16_t listen_port = 0;
     std::vector<service::OptionChange> changes{};  ///< The machine would also record these.
+    /// The real path of each of the machine's folders whose path contains a symbolic link.
+    std::map<std::string, std::string> real_folders{};
 };
 void visit_fields(StructFields& json, Proposal& proposal);
 
