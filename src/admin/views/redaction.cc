@@ -44,7 +44,7 @@ void Redaction::hide(std::string_view secret) {
     };
     keep(secret);
     // Secrets occur as "Bearer XYZ", "joe:HASH", "--token=XYZ", or as lines of one file.
-    constexpr std::string_view borders = " \t\r\n:=\"',";
+    constexpr std::string_view borders = " \t\r\n:=&\"',";
     while (!secret.empty()) {
         const std::size_t end = std::min(secret.find_first_of(borders), secret.size());
         keep(secret.substr(0, end));
@@ -87,6 +87,12 @@ Json Redaction::shown_member(std::string_view key, const Json& value) {
     std::string part = text;
     if (shown_part == Shown::Host) part = host_of(text);
     if (shown_part == Shown::NoQuery) part = text.substr(0, text.find('?'));
+    // Any other URL, such as the target of a redirect, may have a token in its query.
+    if (const std::size_t query = text.find('?');
+        shown_part == Shown::All && query != std::string::npos && text.find('/') < query) {
+        part = text.substr(0, query);
+        hide(text.substr(query + 1));
+    }
     if (part != text) {
         hide(text);
     } else {

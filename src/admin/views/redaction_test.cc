@@ -64,6 +64,15 @@ TEST(Redaction, hides_the_arguments_of_a_command_in_one_text) {
     EXPECT_EQ(shown("curl 'a b' | cat"), redacted);
 }
 
+TEST(Redaction, hides_the_query_of_any_url_but_not_a_pattern) {
+    const std::vector<KeySpec> keys = {{.name = "to", .shown = Shown::All}};
+    Redaction redaction(keys);
+    EXPECT_EQ(redaction.shown({{"to", "https://a.example/x?key=secretsecret&b=1"}})["to"],
+              "https://a.example/x");
+    EXPECT_EQ(redaction.cleaned("was secretsecret").find("secretsecret"), std::string::npos);
+    EXPECT_EQ(redaction.shown({{"to", "web?"}})["to"], "web?");
+}
+
 TEST(Redaction, follows_the_strictest_of_several_keys_with_one_name) {
     const auto both = [](Shown first, Shown second) {
         const std::vector<KeySpec> keys = {{.name = "a", .shown = first},
