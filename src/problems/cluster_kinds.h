@@ -83,7 +83,7 @@ inline constexpr ProblemKind balancer_outside_tunnel{
 inline constexpr ProblemKind ip_forwarding_off{
     "ip-forwarding-off", ProblemSeverity::Error, "IP forwarding is off",
     "To serve another device in your LAN through the tunnel, the backend must forward packets to "
-    "it. Run `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && systemctl restart "
+    "it. Run `echo net.ipv4.ip_forward=1 >>/etc/sysctl.d/forward.conf && systemctl restart "
     "systemd-sysctl` as root on the backend."};
 
 inline constexpr ProblemKind docker_blocks_tunnel{

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "admin/judgement/words.h"
+#include "problems/own_paths.h"
 #include "service/tunnel/addresses.h"
 #include "text/text_format.h"
 
@@ -157,7 +158,9 @@ Diagnosis judge_folder(std::string_view check, const FolderFacts& folder,
     if (!folder.is_writable) {
         return {check, Verdict::Problem,
                 folder.user + " (the node's user) may not write in " + folder.path,
-                "run: chown " + folder.user + " " + folder.path +
+                (is_own_path(folder.path) ? "run: chown " + folder.user + " " + folder.path
+                                          : "use a folder that only the node needs, and make " +
+                                                folder.user + " its owner") +
                     "; under systemd, a read-only folder also needs ReadWritePaths= in the unit"};
     }
     return {check, Verdict::Ok, folder.user + " may write in " + folder.path};

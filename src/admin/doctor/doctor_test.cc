@@ -164,7 +164,10 @@ TEST(DoctorFiles, tell_who_may_not_write_where) {
         .path = "/var/lib/x", .exists = true, .is_writable = true, .user = "scrimplb"};
     EXPECT_EQ(judge_folder("state-dir", folder, "").verdict, Verdict::Ok);
     folder.is_writable = false;
-    EXPECT_TRUE(says(judge_folder("state-dir", folder, ""), "chown scrimplb /var/lib/x"));
+    folder.path = "/etc/nginx/conf.d";
+    EXPECT_FALSE(says(judge_folder("target", folder, ""), "chown"));
+    folder.path = "/var/lib/scrimplb";
+    EXPECT_TRUE(says(judge_folder("state-dir", folder, ""), "chown scrimplb /var/lib/scrimplb"));
     folder.exists = false;
     EXPECT_TRUE(says(judge_folder("state-dir", folder, ""), "is not there"));
     EXPECT_TRUE(says(judge_folder("state-dir", {}, "there is none"), "there is none"));

@@ -25,6 +25,7 @@
 #include "app/config/sections.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/engines.h"
+#include "problems/own_paths.h"
 #include "proxy/engines.h"
 #include "proxy/generator/generator.h"
 #include "runtime/host/command.h"
@@ -115,10 +116,14 @@ Result<void> check_owner(const std::string& path) {
     struct stat found{};
     if (stat(path.c_str(), &found) != 0) return fail(path + ": " + std::strerror(errno));
     if (found.st_uid != geteuid() || (found.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
+        // Taking a folder such as /tmp or a home directory would break its other uses.
+        const bool is_shared = S_ISDIR(found.st_mode) && !is_own_path(path) &&
+                               (found.st_uid != geteuid() || (found.st_mode & S_ISVTX) != 0);
         return fail(path +
                     " is writable by users other than root, who could make root run their "
-                    "commands; run: chown root " +
-                    path + " && chmod go-w " + path);
+                    "commands; " +
+                    (is_shared ? "move the file to a folder that only root can write to"
+                               : "run: chown root " + path + " && chmod go-w " + path));
     }
     return {};
 }

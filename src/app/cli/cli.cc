@@ -52,7 +52,8 @@ constexpr const char* examples =
     "\n"
     "To open the dashboard, run `sudo usermod -aG scrimplb $USER` on this machine once. On your\n"
     "computer, run `ssh -L 9990:/run/scrimplb/admin.sock USER@MACHINE` and open "
-    "http://localhost:9990/\n";
+    "http://localhost:9990/\n"
+    "Members of that group can also drain and stop the node, and read its configuration.\n";
 
 constexpr const char* general_rules =
     "\n"
@@ -324,7 +325,8 @@ std::vector<std::string> verbs_of_the_node() {
 }
 
 const std::array verb_groups{
-    VerbGroup{"Sites and machines", {"setup", "serve", "set", "unset", "unserve", "invite", "close-port"}},
+    VerbGroup{"Sites and machines",
+              {"setup", "serve", "set", "unset", "unserve", "invite", "close-port"}},
     VerbGroup{"Troubleshooting",
               {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
     VerbGroup{"Deployments", {"deploy", "drain", "undrain", "maintenance", "weight", "purge"}},

@@ -305,7 +305,9 @@ std::string dashboard_steps(const NodeClient& node) {
     if (runtime::own_container().exists) return "to open it, see: scrimplb dashboard";
     const char* const caller = std::getenv("SUDO_USER");
     const std::string user = caller == nullptr ? "root" : printable(caller);
-    return (user == "root" ? "" : "sudo usermod -aG scrimplb " + user + "; then ") +
+    return (user == "root" ? ""
+                           : "sudo usermod -aG scrimplb " + user +
+                                 " (which also lets that user control the node); then ") +
            "on your computer: ssh -L 9990:" + node.socket() + " " + user +
            "@THIS-MACHINE, and open http://localhost:9990/";
 }

@@ -160,6 +160,66 @@ TEST(Firewalls, of_a_backend_are_opened_for_each_balancer_alone) {
               "ufw has no rule for port 8080: ufw allow from 10.0.0.8 to any port 8080 proto tcp");
 }
 
+TEST(Firewalls, block_a_public_port_only_if_no_rule_might_open_it) {
+    const std::string ufw = "Default: deny (incoming)\n22/tcp ALLOW IN Anywhere\n";
+    const std::string iptables = "-P INPUT DROP\n-A INPUT -i lo -j ACCEPT\n";
+    const std::string nft =
+        "table ip filter {\n\tchain input {\n\t\ttype filter hook input "
+        "priority 0; policy drop;\n\t\tct state established accept\n";
+    struct Case {
+        std::string program;
+        std::string rules;
+        bool is_blocked;
+        std::string address = "203.0.113.5:8080";
+    };
+    const std::vector<Case> cases = {
+        {"env", ufw, true},
+        {"env", "Status: inactive\n", false},
+        {"env", ufw + "8080/tcp ALLOW IN 198.51.100.4\n", true},
+        {"env", ufw + "8080/udp ALLOW IN Anywhere\n", true},
+        {"env", ufw + "8080 DENY IN Anywhere\n", true},
+        {"env", ufw + "8080 ALLOW IN Anywhere\n", false},
+        {"env", ufw + "8080/tcp LIMIT IN Anywhere\n", false},
+        {"env", ufw + "8000:9000/tcp ALLOW IN Anywhere\n", false},
+        {"env", ufw + "203.0.113.5 8080 ALLOW IN Anywhere\n", false},
+        {"env", ufw + "Anywhere on eth0 ALLOW IN Anywhere\n", false},
+        {"iptables", iptables, true},
+        {"iptables", iptables + "-A INPUT -j ufw-before-input\n", true},
+        {"iptables", iptables + "-A INPUT -p tcp --dport 22 -j f2b-sshd\n", true},
+        {"iptables", iptables + "-A INPUT -j mine\n", false},
+        {"iptables", iptables, false, "[2001:db8::5]:8080"},
+        {"ip6tables", iptables, true, "[2001:db8::5]:8080"},
+        {"nft", nft + "\t}\n}\n", true},
+        {"nft", nft + "\t}\n}\n", false, "[2001:db8::5]:8080"},
+        {"nft", nft + "\t\ttcp dport @open accept\n\t}\n}\n", false},
+        {"nft", nft + "\t\tjump mine\n\t}\n}\n", false},
+        {"firewall-cmd", "target: default\nservices: ssh grafana\n", false}};
+    for (const Case& each : cases) {
+        const AskProgram ask = [&each](const auto& argv) -> Result<std::string> {
+            if (argv.front() != each.program) return fail("not installed");
+            return each.rules;
+        };
+        const auto read = read_firewall({.public_ports = {{*parse_endpoint(each.address)}}}, ask);
+        EXPECT_EQ(read.public_ports.at(0).is_blocked, each.is_blocked)
+            << each.rules << each.address;
+    }
+}
+
+TEST(Firewalls, are_not_opened_further_than_needed_by_the_advice) {
+    const auto advice = [](const std::string& program, const std::string& rules) {
+        return firewall_doubt({{.number = 8080, .from = {*parse_ip("10.0.0.5")}}},
+                              [&](const auto& argv) -> Result<std::string> {
+                                  if (argv.front() != program) return fail("not installed");
+                                  return rules;
+                              });
+    };
+    EXPECT_PRED2(has, advice("iptables", "-A INPUT -p tcp --dport 8080 -j DROP\n"),
+                 "allow the other nodes before its rule");
+    const std::string firewalld = advice("firewall-cmd", "target: default\n");
+    EXPECT_PRED2(has, firewalld, "; firewall-cmd --add-rich-rule");
+    EXPECT_FALSE(has(firewalld, "--reload"));
+}
+
 TEST(Grants, bring_shared_settings_and_no_credentials) {
     const auto config =
         parsed_main_file(R"({"layout": "packaged", "lb": true, "bind-address": "10.0.0.5",

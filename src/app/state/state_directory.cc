@@ -1,5 +1,6 @@
 #include "app/state/state_directory.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -60,6 +61,16 @@ Result<void> check_format(std::string_view text, std::size_t* /*skipped*/) {
     return text.ends_with("\"version\":1}\n") ? Result<void>() : fail("has no known ending");
 }
 
+/// Somebody who starts a node by hand must not be told to take the service's state.
+std::string state_access_fix(const std::string& directory) {
+    struct stat folder{};
+    const bool is_another_users =
+        ::stat(directory.c_str(), &folder) == 0 && folder.st_uid != 0 && folder.st_uid != geteuid();
+    if (is_another_users && !runtime::acts_as_node())
+        return "Start the node as the owner of " + directory + ", or choose another state-dir";
+    return fmt::format("Run: chown -hR {0} {1} && chmod -R u+rwX {1}", geteuid(), directory);
+}
+
 }  // namespace
 
 std::vector<std::string> paths_in_folder(const std::string& directory) {
@@ -81,10 +92,8 @@ Result<void> check_state_directory(const std::string& directory, const std::stri
             runtime::inspect_stored(path, service::memory_bytes_max, check_format);
         if (status.state == runtime::FileState::TooNew) return fail(status.fault);
         if (status.state == runtime::FileState::Forbidden) {
-            return fail(
-                fmt::format("the node may not read {}, and has changed nothing. Run: chown "
-                            "-hR {} {} && chmod -R u+rwX {}",
-                            path, geteuid(), directory, directory));
+            return fail(fmt::format("the node may not read {}, and has changed nothing. {}", path,
+                                    state_access_fix(directory)));
         }
         runtime::restrict_file(path);  // Older versions let everybody read some of them.
     }

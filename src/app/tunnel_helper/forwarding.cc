@@ -87,7 +87,7 @@ Problem Forwarding::allow(const std::vector<service::ServedPort>& ports) {
     const std::string device = beyond->target->text();
     return {&problems::ip_forwarding_off, device,
             "IP forwarding is off on this machine, so no request reaches " + device + ".",
-            "Turn it on as root with `echo net.ipv4.ip_forward=1 >/etc/sysctl.d/forward.conf && "
+            "Turn it on as root with `echo net.ipv4.ip_forward=1 >>/etc/sysctl.d/forward.conf && "
             "systemctl restart systemd-sysctl`."};
 }
 

@@ -10,10 +10,13 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <utility>
 
 namespace scrimp::runtime {
+namespace {
 
-bool add_reader(const std::string& path, uid_t user) {
+/// `reader_tag` is ACL_USER or ACL_GROUP.
+bool set_reader(const std::string& path, std::uint16_t reader_tag, std::uint32_t reader) {
     struct stat found{};
     if (::lstat(path.c_str(), &found) != 0) return false;
     const auto entry = [](std::uint16_t tag, mode_t rights, std::uint32_t id = UINT32_MAX) {
@@ -21,14 +24,25 @@ bool add_reader(const std::string& path, uid_t user) {
     };
     const mode_t of_group = found.st_mode >> 3U;
     // The kernel wants the entries in this order.
-    const struct {
+    struct {
         posix_acl_xattr_header header;
         std::array<posix_acl_xattr_entry, 5> entries;
     } list{{htole32(POSIX_ACL_XATTR_VERSION)},
-           {entry(ACL_USER_OBJ, found.st_mode >> 6U), entry(ACL_USER, ACL_READ, user),
+           {entry(ACL_USER_OBJ, found.st_mode >> 6U), entry(reader_tag, ACL_READ, reader),
             entry(ACL_GROUP_OBJ, of_group), entry(ACL_MASK, of_group),
             entry(ACL_OTHER, found.st_mode)}};
+    if (reader_tag == ACL_GROUP) std::swap(list.entries[1], list.entries[2]);
     return ::lsetxattr(path.c_str(), "system.posix_acl_access", &list, sizeof list, 0) == 0;
+}
+
+}  // namespace
+
+bool add_reader(const std::string& path, uid_t user) {
+    return set_reader(path, ACL_USER, user);
+}
+
+bool add_reading_group(const std::string& path, gid_t group) {
+    return set_reader(path, ACL_GROUP, group);
 }
 
 bool mode_allows(const struct stat& file, const User& user, mode_t access) {

@@ -15,7 +15,9 @@
 #include <system_error>
 #include <utility>
 
+#include "problems/own_paths.h"
 #include "runtime/host/descriptor.h"
+#include "runtime/host/file_access.h"
 #include "text/edited_text.h"
 
 namespace scrimp::runtime {
@@ -49,25 +51,35 @@ std::string closed_directory(const std::string& path) {
     return "";
 }
 
+/// Returns the fix for the node's user, who lacks access to `closed`. Changing the owner or the
+/// group of another program's file could take it away from that program.
+std::string access_fix_for_node(const std::string& closed, const struct stat& status,
+                                bool is_secret) {
+    const bool is_folder = S_ISDIR(status.st_mode);
+    const bool is_only_for_root = !is_folder && status.st_uid == 0 && status.st_gid == 0;
+    if (!is_own_path(closed) && !is_only_for_root)
+        return "copy the file to /etc/scrimplb for that user, and use the copy";
+    if (is_secret && !is_folder) return "chown " + own_user() + " " + closed;
+    const group* const own_group = ::getgrgid(::getegid());
+    return "chgrp " + (own_group == nullptr ? std::to_string(::getegid()) : own_group->gr_name) +
+           " " + closed + " && chmod g+" + (is_folder ? "rx " : "r ") + closed;
+}
+
 /// Explains errno. Any file may contain secrets, so the advice never opens it to other users.
 tl::unexpected<Error> not_opened(const std::string& path, bool is_secret) {
     if (errno != EACCES) return failed("open", path);
-    const std::string user = own_user();
     const std::string directory = closed_directory(path);
     const std::string closed = directory.empty() ? path : directory;
-    const char* const right = directory.empty() ? "r " : "rx ";
-    const group* const own_group = ::getgrgid(::getegid());
     struct stat status{};
-    std::string fix;
-    if (::stat(closed.c_str(), &status) == 0 && status.st_uid == ::geteuid()) {
-        fix = "chmod u+" + (right + closed);
-    } else if (is_secret && directory.empty()) {
-        fix = "chown " + user + " " + path;
-    } else {
-        fix = "chgrp " + (own_group == nullptr ? std::to_string(::getegid()) : own_group->gr_name) +
-              " " + closed + " && chmod g+" + right + closed;
+    const bool is_known = ::stat(closed.c_str(), &status) == 0;
+    std::string fix =
+        "run this as root, or with sudo. If the node runs as that user, give it access to the file";
+    if (is_known && status.st_uid == ::geteuid()) {
+        fix = (directory.empty() ? "chmod u+r " : "chmod u+rx ") + closed;
+    } else if (is_known && acts_as_node()) {
+        fix = access_fix_for_node(closed, status, is_secret);
     }
-    return fail(path + " may not be read by user " + user + ": " + fix);
+    return fail(path + " may not be read by user " + own_user() + ": " + fix);
 }
 
 /// Avoids copying a large text again and again while it grows.
@@ -134,6 +146,11 @@ Result<void> write_private_file(const std::string& beside, const std::string& pa
 }
 
 }  // namespace
+
+bool acts_as_node() {
+    // `doctor` and `validate` run as root, and assume the node's user.
+    return own_user() == "scrimplb" || (::getuid() == 0 && ::geteuid() != 0);
+}
 
 Result<std::optional<std::string>> read_file(const std::string& path, std::size_t bytes_max) {
     const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
@@ -231,12 +248,16 @@ constexpr mode_t everybody_reads = S_IRUSR | S_IRGRP | S_IROTH;
 
 Result<void> give_to(const Descriptor& file, const std::string& path, const FileReaders& readers) {
     const bool has_group = readers.group && (readers.mode & S_IRGRP) != 0;
-    if (has_group && ::fchown(file.number(), static_cast<uid_t>(-1), *readers.group) != 0) {
-        return failed("set the group of", path);
-    }
+    const bool needs_acl =
+        has_group && ::fchown(file.number(), static_cast<uid_t>(-1), *readers.group) != 0;
+    if (needs_acl && errno != EPERM) return failed("set the group of", path);
     // An umask that makes the file unreadable would only show later, as a failed check of the
     // proxy.
     if (::fchmod(file.number(), readers.mode) != 0) return failed("set the mode of", path);
+    if (needs_acl && !add_reading_group(path, *readers.group)) {
+        return fail("cannot let group " + std::to_string(*readers.group) + " read " + path +
+                    " with an access control list: add user " + own_user() + " to that group");
+    }
     return {};
 }
 

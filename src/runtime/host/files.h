@@ -32,6 +32,10 @@ namespace scrimp::runtime {
 [[nodiscard]] Result<std::optional<std::string>> read_edited_file(const std::string& path,
                                                                   std::size_t bytes_max);
 
+/// True if this process has the rights of the node's service user. A fix must not hand the node's
+/// files to any other user.
+[[nodiscard]] bool acts_as_node();
+
 /// The readers of a written file beside its owner, whatever the umask.
 struct FileReaders {
     mode_t mode = 0600;

@@ -47,7 +47,7 @@ constexpr std::array firewalls{
              "firewall-cmd --permanent --add-rich-rule='rule family=ipvVERSION source "
              "address=ADDRESS port port=PORT protocol=KIND accept'",
              "firewall-cmd --permanent --zone=trusted --add-interface=INTERFACE",
-             "; firewall-cmd --reload"},
+             ""},
     Firewall{"iptables",
              "iptables -S",
              {{{"-P INPUT", "DROP"}, {"-A INPUT -j", "DROP"}, {"-A INPUT -j", "REJECT"}}},
@@ -63,6 +63,15 @@ constexpr std::array firewalls{
              "add 'iifname INTERFACE accept' to its input chain",
              ""},
 };
+
+/// `firewall-cmd --reload` would discard the rules that are not permanent, so the command is
+/// repeated for the running firewall instead.
+std::string with_runtime_rule(std::string command) {
+    if (!command.starts_with("firewall-cmd")) return command;
+    std::string runtime = command;
+    replace_all(runtime, " --permanent", "");
+    return command + "; " + runtime;
+}
 
 bool drops_by_default(const Firewall& firewall, std::string_view rules) {
     while (!rules.empty()) {
@@ -226,7 +235,9 @@ std::string dropping_rule(const FirewallPort& port, const AskProgram& ask) {
         for (const InputRule& rule : input_rules(listed_rules(firewall, ask))) {
             if (!rule.has(number) || rule.has(port.is_tcp ? "udp" : "tcp")) continue;
             if (rule.has("drop deny reject") && is_unconditional(rule)) {
-                return fmt::format("{} drops port {}: delete its rule '{}'", firewall.name, number,
+                // Without the rule, a port that only the balancers need could be open to everybody.
+                return fmt::format("{} drops port {}: {} its rule '{}'", firewall.name, number,
+                                   port.from.empty() ? "delete" : "allow the other nodes before",
                                    rule.text);
             }
             if (!rule.has("drop deny reject") && !rule.has("log")) break;
@@ -319,7 +330,8 @@ std::string own_closing_rule(const FirewallPort& port, const AskProgram& ask) {
     if (!port.from.empty() ||
         ask({"nft", "list", "ruleset"}).value_or("").find(rule) == std::string::npos)
         return "";
-    return fmt::format("Scrimp LB has closed port {0}: scrimplb close-port {0} --undo", port.number);
+    return fmt::format("Scrimp LB has closed port {0}: scrimplb close-port {0} --undo",
+                       port.number);
 }
 
 AskProgram asking_once(const AskProgram& ask) {
@@ -361,7 +373,7 @@ std::string firewall_doubt(const std::vector<FirewallPort>& ports, const AskProg
     std::string remedy;
     const auto add = [&remedy](std::string command, std::string_view kind) {
         replace_all(command, "KIND", kind);
-        remedy.append(remedy.empty() ? "" : "; ").append(command);
+        remedy.append(remedy.empty() ? "" : "; ").append(with_runtime_rule(std::move(command)));
     };
     for (const FirewallPort& port : ports) {
         const std::vector<std::string> commands = missing_rules(*firewall, port);
@@ -386,8 +398,8 @@ std::string interface_doubt(const std::string& interface, const AskProgram& ask)
         return "";
     std::string remedy(kind.opens_on);
     replace_all(remedy, "INTERFACE", interface);
-    return std::string(kind.name) + " has no rule for the interface " + interface + ": " + remedy +
-           std::string(kind.then);
+    return std::string(kind.name) + " has no rule for the interface " + interface + ": " +
+           with_runtime_rule(remedy) + std::string(kind.then);
 }
 
 }  // namespace scrimp::app

@@ -40,7 +40,7 @@ void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::
             {"default-site", Verdict::Problem,
              "a port can have only one default server, and besides ours there is " +
                  shortened_list(survey.default_servers, 3),
-             "take default_server out of it, or remove Debian's example site: rm "
+             "take default_server out of it, or if it is Debian's unused example site: rm "
              "/etc/nginx/sites-enabled/default; or name other ports, http-port and https-port"});
     }
     const std::string text = read_proxy_file(facts.target).value_or("");
