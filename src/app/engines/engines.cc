@@ -52,8 +52,14 @@ void ask_proxy_build(const Config& config, proxy::RenderOptions& options) {
 
 FindReaders proxy_readers(const Config& config) {
     const Engine* const engine = engine_of(config);
-    return find_proxy_readers(proxy_program(config),
-                              engine != nullptr && engine->traits().starts_without_workers);
+    if (engine == nullptr) {
+        return [target = config.load_balancer_config.generator_target] {
+            return readers_of_unknown_proxy(target);
+        };
+    }
+    return find_proxy_readers(
+        proxy_program(config), engine->traits().starts_without_workers,
+        [engine, paths = engine->paths(config)] { return engine->configured_owner(paths); });
 }
 
 }  // namespace scrimp::app

@@ -26,6 +26,12 @@ std::string CheckRequest::main_file() const {
     return prefix.empty() || main.starts_with('/') ? main : prefix + "/" + main;
 }
 
+std::optional<ProcessOwner> Engine::configured_owner(const CheckRequest&) const {
+    if (!traits_.reads_as_own_user) return std::nullopt;
+    const auto user = runtime::user_named(std::string(traits_.name));
+    return user ? std::optional(ProcessOwner{user->id, user->group}) : std::nullopt;
+}
+
 CheckRequest Engine::paths(const Config& config) const {
     return {.program = option_of_check(config, "--" + std::string(traits_.name), traits_.name),
             .main = option_of_check(config, "--main", traits_.main_file),

@@ -15,6 +15,7 @@
 #include "admin/doctor/checks.h"
 #include "admin/views/requests.h"
 #include "app/config/config.h"
+#include "app/engines/common/processes.h"
 #include "base/result.h"
 #include "problems/problem.h"
 #include "proxy/generator/generator.h"
@@ -125,6 +126,11 @@ class Engine {
         const Config& /*config*/) const {
         return {};
     }
+
+    /// The user and group that will read the generated files once the proxy runs. Nothing if only
+    /// root reads them, or if the account does not exist.
+    [[nodiscard]] virtual std::optional<ProcessOwner> configured_owner(
+        const CheckRequest& paths) const;
 
     /// The operator's own sites that would compete with ours for a domain. `web` has our ports.
     [[nodiscard]] virtual ForeignSites find_sites(const CheckRequest& /*paths*/,

@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -17,16 +18,21 @@
 
 namespace scrimp::app {
 
-/// Readers for processes with these owners, in a program that runs as `self`. Everybody, if there
-/// are no processes or if one group does not cover them.
+/// Readers for processes with these owners, in a program that runs as `self`. Everybody, if one
+/// group does not cover them.
 [[nodiscard]] runtime::FileReaders readers_among(std::span<const ProcessOwner> owners, uid_t self);
 
 using FindReaders = std::function<runtime::FileReaders()>;
 
-/// Looks for running processes of `program` at each call until there are some. An empty name stands
-/// for a proxy that is not known, whose files everybody may read. `starts_without_workers`: a
-/// single process does not tell the group yet.
-[[nodiscard]] FindReaders find_proxy_readers(const std::string& program,
-                                             bool starts_without_workers = false);
+/// Looks for running processes of `program` at each call until there are some. Until then, it uses
+/// the owner that `configured` returns. `starts_without_workers`: a single process does not tell
+/// the group yet.
+[[nodiscard]] FindReaders find_proxy_readers(
+    const std::string& program, bool starts_without_workers,
+    std::function<std::optional<ProcessOwner>()> configured);
+
+/// Readers of a custom template's output, whose proxy is not known. An existing file keeps its
+/// readers. A new file is readable by the group of its folder.
+[[nodiscard]] runtime::FileReaders readers_of_unknown_proxy(const std::string& target);
 
 }  // namespace scrimp::app

@@ -1,5 +1,7 @@
 #include "app/engines/nginx/nginx.h"
 
+#include <grp.h>
+
 #include <array>
 
 #include "app/engines/common/error_log.h"
@@ -53,6 +55,20 @@ bool has_own_backend_verification(const CheckRequest& paths) {
     return is_found;
 }
 
+/// Returns the account of the `user` directive, with which nginx's workers read password files.
+std::optional<ProcessOwner> nginx_worker_owner(const CheckRequest& paths) {
+    static constexpr std::array<std::string_view, 1> directives = {"user"};
+    const NginxIncludes includes(full_path(paths.main_file()).parent_path(), paths.target);
+    std::vector<std::string> names{"nobody"};
+    visit_nginx_blocks(paths.main_file(), includes, directives, [&](const NginxSetting& setting) {
+        if (!setting.directive.parameters.empty()) names = setting.directive.parameters;
+    });
+    const auto user = runtime::user_named(names.front());
+    if (!user) return std::nullopt;
+    const group* const named = ::getgrnam(names.back().c_str());
+    return ProcessOwner{user->id, named == nullptr ? user->group : named->gr_gid};
+}
+
 void replace_path(std::string& text, const std::string& directive, const std::string& from,
                   const std::string& to) {
     const auto old_path = proxy::quote_nginx_path(directive, from);
@@ -89,6 +105,10 @@ class NginxEngine final : public Engine {
 
     std::vector<std::string> missing_stream_packages(const Config& config) const override {
         return missing_nginx_stream_packages(paths(config).program);
+    }
+
+    std::optional<ProcessOwner> configured_owner(const CheckRequest& paths) const override {
+        return nginx_worker_owner(paths);
     }
 
     ForeignSites find_sites(const CheckRequest& paths,
