@@ -169,11 +169,11 @@ class Guide(SetupCase):
     def test_a_guard_that_visitors_can_go_around_is_warned_of(self) -> None:
         machine = self.set_up_balancer("203.0.113.5")
         self.run_application(machine)
-        self.assertNotIn("without its guards", self.type(machine, SERVE))
+        self.assertNotIn("bypass the access rules", self.type(machine, SERVE))
         guard = f"scrimplb set {DOMAIN} allow 10.0.0.0/8"
-        self.assertIn("203.0.113.5:8080, without its guards", self.type(machine, guard))
+        self.assertIn("listens at 203.0.113.5:8080", self.type(machine, guard))
         self.run_application(machine, address="127.0.0.1")
-        self.assertNotIn("without its guards", self.type(machine, guard))
+        self.assertNotIn("bypass the access rules", self.type(machine, guard))
 
 
 class OtherSystems(SetupCase):

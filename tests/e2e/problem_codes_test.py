@@ -198,13 +198,16 @@ class Short(PairCase):
 
         balancer = self.balancer("lb1", config=publish("lb1", ""))
         balancer.start_server()
-        backend = self.backend("b1", config=publish("b1", "203.0.113.6"))
+        backend = self.backend("b1", config=publish("b1", "10.0.0.2"))
         for host, address, fix in ((balancer, "0.0.0.0", "Remove the published port"),
                                    (backend, "203.0.113.6", f"-p {backend.address}:8080:")):
             domain = f"{host.name}.scrimp.test"
+            if host is backend:  # The balancer reports the backend's port too.
+                publish("b1", address)
+                backend.must("reload")
             balancer.wait_answer(403, domain)
             problem = wait_only(host.status, "guard-bypassed", fix)
-            self.assertEqual(problem["severity"], "warning")
+            self.assertEqual(problem["severity"], "error")
             for part in ("wiki-1", domain, f"{address}:8080"):
                 self.assertIn(part, problem["cause"])
             self.assertNotIn("down", host.must("status", status=DEGRADED))

@@ -84,13 +84,13 @@ std::vector<Alert> OpenPortReports::alerts() const {
     for (const auto& [key, entry] : entries_) {
         if (!entry.problem && !entry.has_ended) continue;
         const auto& [machine, port] = key;
-        found.push_back(
-            {.key = fmt::format("{}{} {}", port_alert_prefix, port, machine),
-             .is_bad = !entry.has_ended,
-             .text = entry.has_ended
-                         ? fmt::format("Port {} on {} is no longer reported as open.", port, machine)
-                         : entry.problem.text(),
-             .code = std::string(problems::guard_bypassed.code)});
+        found.push_back({.key = fmt::format("{}{} {}", port_alert_prefix, port, machine),
+                         .is_bad = !entry.has_ended,
+                         .text = entry.has_ended
+                                     ? fmt::format("Port {} on {} is no longer reported as open.",
+                                                   port, machine)
+                                     : entry.problem.text(),
+                         .code = std::string(problems::guard_bypassed.code)});
     }
     return found;
 }

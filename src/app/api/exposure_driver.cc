@@ -4,8 +4,8 @@
 #include <iterator>
 #include <utility>
 
-#include <boost/asio/ip/udp.hpp>
 #include <fmt/format.h>
+#include <boost/asio/ip/udp.hpp>
 
 #include "app/balancer/proxy_files.h"
 #include "app/cluster/log_text.h"
@@ -37,7 +37,8 @@ bool is_marker_dropped(boost::asio::io_context& loop, const Endpoint& marker) {
     boost::system::error_code error;
     const ip::udp::endpoint target(ip::make_address(marker.ip_text(), error), marker.port);
     ip::udp::socket socket(loop);
-    if (socket.open(ip::udp::v4(), error)) return false;
+    socket.open(ip::udp::v4(), error);
+    if (error) return false;
     socket.send_to(boost::asio::const_buffer(), target, 0, error);
     return error == boost::system::errc::operation_not_permitted;
 }
@@ -131,8 +132,9 @@ void ExposureDriver::find_ports() {
     }
     const std::vector<ContainerStatus>& containers = config().containers.containers;
     if (std::ranges::any_of(machine_.addresses, is_public_ip)) {
-        machine_.listeners = list_sockets(std::ranges::count(
-            config().applications, service::Protocol::Udp, &service::Application::protocol) > 0);
+        machine_.listeners =
+            list_sockets(std::ranges::count(config().applications, service::Protocol::Udp,
+                                            &service::Application::protocol) > 0);
     } else if (std::ranges::all_of(containers,
                                    [](const auto& each) { return each.published.empty(); })) {
         return;
@@ -158,7 +160,8 @@ void ExposureDriver::ask_balancers(Instant now) {
         }
     }
     if (!bodies.empty()) {
-        std::erase_if(balancer_guards_, [&](const auto& each) { return !bodies.contains(each.first); });
+        std::erase_if(balancer_guards_,
+                      [&](const auto& each) { return !bodies.contains(each.first); });
     }
     parts_.calls.call_all(
         bodies, guarded_topic,
@@ -188,16 +191,16 @@ void ExposureDriver::read_firewall() {
         });
     if (request.public_ports.empty() || (is_known && runtime::now() < firewall_due_))
         return finish();
-    thread_.run([files = ProxyFiles(config()), request] { return files.firewall(request); },
-                [this, request](const Result<admin::FirewallRules>& rules) {
-                    // A port counts as open if the rules cannot be read.
-                    firewall_ = rules.value_or(request).public_ports;
-                    const bool is_safe = std::ranges::all_of(firewall_, &admin::PublicPort::is_blocked);
-                    firewall_due_ =
-                        runtime::now() + (is_safe ? blocked_port_interval : open_port_interval);
-                    finish();
-                },
-                firewall_read_timeout);
+    thread_.run(
+        [files = ProxyFiles(config()), request] { return files.firewall(request); },
+        [this, request](const Result<admin::FirewallRules>& rules) {
+            // A port counts as open if the rules cannot be read.
+            firewall_ = rules.value_or(request).public_ports;
+            const bool is_safe = std::ranges::all_of(firewall_, &admin::PublicPort::is_blocked);
+            firewall_due_ = runtime::now() + (is_safe ? blocked_port_interval : open_port_interval);
+            finish();
+        },
+        firewall_read_timeout);
 }
 
 void ExposureDriver::finish() {
@@ -208,7 +211,8 @@ void ExposureDriver::finish() {
         admin::PortFinding& finding = findings_.ports.emplace_back(
             admin::PortFinding{each.port, {each.domains.begin(), each.domains.end()}});
         const auto is_blocked = [&](const Endpoint& address) {
-            return std::ranges::count(firewall_, admin::PublicPort{address, each.port.is_udp, true}) > 0;
+            return std::ranges::count(firewall_,
+                                      admin::PublicPort{address, each.port.is_udp, true}) > 0;
         };
         if (is_closed_by_table(parts_.router.loop(), each.port)) {
             add_blocked_balancers(each.port);
@@ -232,7 +236,8 @@ void ExposureDriver::add_blocked_balancers(admin::TransportPort port) {
     if (session == nullptr || machine_.is_behind_tunnel) return;
     for (const auto& balancer : session->balancers()) {
         if (balancer->name == config().node_name || !is_public_ip(balancer->endpoint) ||
-            is_marker_dropped(parts_.router.loop(), admin::allowed_marker(port, balancer->endpoint)))
+            is_marker_dropped(parts_.router.loop(),
+                              admin::allowed_marker(port, balancer->endpoint)))
             continue;
         blocked_balancers_.push_back(
             {&problems::config_warning, port.text(),

@@ -164,8 +164,8 @@ Problem bypass_problem(const ExposedPort& exposed, const MachineReach& machine) 
             ? "An application listens at"
             : fmt::format("The container {} publishes a port at", exposed.container);
     return {&problems::guard_bypassed, fmt::format("{} {}", machine.name, exposed.port.text()),
-            fmt::format("{} {}{} on {}, where visitors can bypass the access rules of {}.", listener,
-                        address.text(), exposed.port.is_udp ? " (UDP)" : "", machine.name,
+            fmt::format("{} {}{} on {}, where visitors can bypass the access rules of {}.",
+                        listener, address.text(), exposed.port.is_udp ? " (UDP)" : "", machine.name,
                         shortened_list(exposed.guarded_sites)),
             bypass_fix(exposed, machine)};
 }

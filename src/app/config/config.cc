@@ -165,8 +165,9 @@ constexpr auto sections_table = std::to_array<NodeRow>({
 });
 
 std::vector<NodeRow> node_rows() {
-    return joined_rows<NodeRow>({identity_table, admin_socket_rows(), log_table, notify_rows(), firewalled_ports_rows(),
-                                 gossip_rows(), seeds_rows(), tunnel_rows(), sections_table});
+    return joined_rows<NodeRow>({identity_table, admin_socket_rows(), log_table, notify_rows(),
+                                 firewalled_ports_rows(), gossip_rows(), seeds_rows(),
+                                 tunnel_rows(), sections_table});
 }
 
 void erase_live_keys(Json& object, const std::vector<KeySpec>& keys) {

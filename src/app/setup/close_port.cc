@@ -73,7 +73,8 @@ Result<void> load_closed_ports(const admin::ClosedPorts& ports) {
     const Result<void> loaded =
         runtime::write_file(candidate, admin::closed_ports_script(ports))
             .and_then([&] { return runtime::ask_program({"nft", "-f", candidate}); })
-            .and_then([&](const auto&) { return runtime::swap_file(candidate, closed_ports_file); });
+            .and_then(
+                [&](const auto&) { return runtime::swap_file(candidate, closed_ports_file); });
     std::filesystem::remove(candidate, ignored);
     return loaded;
 }
@@ -86,9 +87,10 @@ Result<void> load_at_boot() {
             return systemctl("enable", closed_ports_unit);
         });
     if (!enabled) {
-        return fail(fmt::format("the port is closed only until the next reboot: {} Make this "
-                                "machine run `nft -f {}` at boot",
-                                as_sentence(enabled.error().message), closed_ports_file));
+        return fail(
+            fmt::format("the port is closed only until the next reboot: {} Make this "
+                        "machine run `nft -f {}` at boot",
+                        as_sentence(enabled.error().message), closed_ports_file));
     }
     // The rules are loaded already. Only an active unit follows a reload of nftables.service.
     (void)systemctl("start", closed_ports_unit);
@@ -152,7 +154,8 @@ Result<void> close_port(std::uint16_t number, const NodeClient& node,
             number));
     }
     if (runtime::find_program("nft").empty()) {
-        if (auto installed = install_packages({"nftables"}, "the firewall rule", command); !installed)
+        if (auto installed = install_packages({"nftables"}, "the firewall rule", command);
+            !installed)
             return installed;
     }
     if (Result<void> loaded = load_closed_ports(*ports); !loaded) return loaded;
@@ -182,7 +185,8 @@ Result<void> reopen_port(std::uint16_t number, const NodeClient& node,
 
 void offer_to_close_ports(const std::string& domain, const NodeClient& node,
                           const CommandOptions& command) {
-    for (const admin::PortFinding& each : checked_ports(node).value_or(admin::PortFindings()).ports) {
+    for (const admin::PortFinding& each :
+         checked_ports(node).value_or(admin::PortFindings()).ports) {
         if (!each.problem || std::ranges::count(each.domains, domain) == 0) continue;
         CommandOptions::warn(each.problem.text());
         if (each.port.number == admin::ssh_port || !check_firewall_access()) continue;
