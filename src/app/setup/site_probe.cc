@@ -62,7 +62,7 @@ void visit_balancer(const service::Application& application, const std::string& 
 /// A balancer closes a site whose authentication service allows everyone. Waiting does not help.
 Problem closure_problem(const service::Application& application, const std::string& domain,
                         const plan::SiteProbe& site, const NodeClient& node) {
-    constexpr int unavailable = 503;
+    static constexpr int unavailable = 503;
     if (std::ranges::none_of(site.balancers,
                              [](const auto& each) { return each.status == unavailable; }))
         return {};
