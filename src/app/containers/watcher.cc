@@ -298,7 +298,8 @@ class ContainerWatcher {
                                          "be verified";
         // The image starts the node once the file has been replaced, even by the same text.
         const Result<void> written = write_container_file(path, file, !has_saved_);
-        if (is_following) all&& written ? lock_.hold(path) : lock_.release();
+        const bool is_current = all && written;
+        if (is_following) is_current ? lock_.hold(path) : lock_.release();
         has_saved_ = has_saved_ || written.has_value();
         if (!written) refresh_at_ = runtime::now() + 1s;
         const std::string failure = written ? "" : written.error().message;
