@@ -7,6 +7,17 @@
 #include "service/application/local.h"
 
 namespace scrimp::service {
+namespace {
+
+/// Only the balancers know whether a target with a host name must have a trusted certificate
+/// (service/routing/trusted_targets.h). The check of the site's own machine may reach an impostor.
+bool may_reach_impostor(const Check& check, const Options& options) {
+    const std::string& host = options.application_host;
+    return check.tls && options.verify_backend != false && !host.empty() && host != "localhost" &&
+           !parse_ip(host);
+}
+
+}  // namespace
 
 Check with_proxy_headers(Check check, const Application& application) {
     constexpr std::uint16_t http_port = 80;
@@ -24,7 +35,12 @@ Check with_proxy_headers(Check check, const Application& application) {
         };
         if (std::ranges::none_of(check.headers, has_name)) check.headers.push_back({name, value});
     };
-    for (const Header& each : options.request_headers) add(each.name, each.value);
+    if (!options.request_headers.empty() && may_reach_impostor(check, options)) {
+        // These headers may contain a secret, without which the target may reject the request.
+        check.statuses.push_back({400, 499});
+    } else {
+        for (const Header& each : options.request_headers) add(each.name, each.value);
+    }
     const bool has_tls = !is_plain(application, http_port);
     const std::string port = std::to_string(application.listen_port);
     add("X-Forwarded-Proto", has_tls ? "https" : "http");

@@ -35,6 +35,23 @@ TEST(VisitorRequest, has_the_path_and_headers_that_the_proxy_sends) {
     EXPECT_EQ(by_name(check)["x-key"], "1");
 }
 
+TEST(VisitorRequest, does_not_send_request_headers_to_an_unverified_host_name) {
+    const auto checked = [](const std::string& members) {
+        const std::string options = R"({"request-headers": {"x-key": "1"}, )" + members + "}";
+        return with_proxy_headers({.kind = CheckKind::Http, .tls = true},
+                                  shop_with(options.c_str()));
+    };
+    const Check named = checked(R"("application-host": "app.example")");
+    EXPECT_FALSE(by_name(named).contains("x-key"));
+    EXPECT_EQ(named.statuses.back(), (StatusRange{400, 499}));
+    for (const char* const members :
+         {R"("application-host": "10.0.0.8")", R"("application-host": "localhost")",
+          R"("application-host": "app.example", "verify-backend": false)"}) {
+        EXPECT_EQ(by_name(checked(members))["x-key"], "1") << members;
+        EXPECT_EQ(checked(members).statuses, Check().statuses) << members;
+    }
+}
+
 TEST(VisitorRequest, keeps_the_headers_of_a_configured_check) {
     const Check check = with_proxy_headers(
         {.kind = CheckKind::Http, .headers = {{"x-forwarded-proto", "http"}}}, shop_with("{}"));
