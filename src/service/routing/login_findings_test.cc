@@ -42,7 +42,6 @@ class ClosedLogin : public testing::Test {
     [[nodiscard]] bool is_closed() const {
         const Route& route = balancer_->registry.table().routes.at(0);
         EXPECT_EQ(route.application.name, shop_.name);
-        EXPECT_EQ(route.lacks_login, route.login_allows_everyone);
         return route.lacks_login;
     }
 

@@ -160,7 +160,7 @@ void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
             continue;
         }
         if (is_closed_by(logins, site)) {
-            route.lacks_login = route.login_allows_everyone = true;
+            route.lacks_login = true;
             continue;
         }
         route.is_login_held = login->is_held;

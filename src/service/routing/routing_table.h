@@ -52,7 +52,8 @@ struct Route {
     /// headers then: the usual ones, and these `headers` of the logins. Sorted.
     std::optional<std::vector<std::string>> login_headers{};
     std::optional<LoginTls> login_tls{};  ///< Of `login_upstreams`.
-    /// Its login service is not served. Only the requests that need no login pass.
+    /// Its login service is not served, or allows everyone. Only the requests that need no login
+    /// pass.
     bool lacks_login = false;
     /// A deployment is restarting all of `upstreams`. Requests pass the guards and then wait at the
     /// daemon's gate (service/routing/hold_gate.h).
@@ -62,8 +63,6 @@ struct Route {
     /// The path has targets of its own, so those of the site around it receive no requests.
     bool has_own_targets = false;
     RouteCache cache{};
-    /// `lacks_login` is set because the service allows anonymous visitors, not because it is down.
-    bool login_allows_everyone = false;
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 
