@@ -70,6 +70,7 @@ Json largest_values() {
             {"connect-timeout", "1m"},
             {"read-timeout", "24h"},
             {"cache-lifetime", "24h"},
+            {"auth-check", paths[0]},
             {"send-timeout", "24h"},
             {"allow", most_networks(1)},
             {"deny", most_networks(1)},
