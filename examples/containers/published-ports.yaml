@@ -14,7 +14,8 @@ services:
       - ${ENGINE_SOCKET:-/var/run/docker.sock}:/run/engine/engine.sock
       - /run:/run/engine/host:ro  # The engine may replace its socket.
     cap_drop: [ALL]
-    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_BIND_SERVICE]
+    # NET_ADMIN closes the open connections of visitors whom you lock out.
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, KILL, SETGID, SETUID, NET_ADMIN, NET_BIND_SERVICE]
     security_opt: [label=disable]  # SELinux would block the engine's socket.
     logging: {driver: json-file, options: {max-size: 10m}}
     stop_grace_period: 1m

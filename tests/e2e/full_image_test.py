@@ -10,6 +10,7 @@ import threading
 import time
 import unittest
 
+import lockout_test
 from harness.client import HeldRequest
 from harness.container_hosts import IMAGE, INTERNET, VPS, ComposeCase, ComposeHost, set_up_internet
 from harness.containers import KIND
@@ -23,6 +24,12 @@ exec {sys.executable} -c 'import socket, subprocess, sys
 engine = socket.socket(socket.AF_UNIX)
 engine.bind(chr(0) + sys.argv[1])
 subprocess.run(["sh", "-c", sys.argv[3], "sh", sys.argv[2]], check=True)' "$@"
+"""
+WEBSOCKET_SERVER = f"""import signal, sys
+sys.path.insert(0, "{ROOT}/tests/e2e")
+import lockout_test
+lockout_test.Server(("127.0.0.1", 8090))
+signal.pause()
 """
 
 
@@ -63,6 +70,7 @@ class Short(ComposeCase):
         self.check_privileges(vps)
         self.check_crashes(vps)
         self.check_cache(vps)
+        self.check_lockout(vps)
         self.check_dashboard(vps)
         self.check_first_guesses(vps)
         self.check_recreation(vps)
@@ -108,6 +116,21 @@ class Short(ComposeCase):
         for status in ("MISS", "HIT"):
             self.assertIn(f"x-cache-status: {status}", vps.run(visit))
         vps.run("scrimplb unset shop.example.com cache-lifetime")
+
+    def check_lockout(self, vps):
+        server = Process([*vps.machine.enter_network, sys.executable, "-c", WEBSOCKET_SERVER],
+                         vps.folder / "websocket.log")
+        self.addCleanup(server.kill)
+        vps.wait(lambda: ":8090" in run(*vps.machine.enter_network, "ss", "-ltn"), "it listens")
+        vps.run("scrimplb serve shop.example.com/socket 8090")
+        with connect(self) as websocket:
+            websocket.sendall("GET /socket HTTP/1.1\r\nHost: shop.example.com\r\n"
+                              f"{lockout_test.UPGRADE}\r\n".encode())
+            self.assertIn(b" 101 ", websocket.recv(4096))
+            self.assertTrue(lockout_test.echoes(websocket))
+            vps.run("scrimplb set shop.example.com/socket deny --add 192.0.2.9")
+            vps.wait(lambda: not lockout_test.echoes(websocket), "the WebSocket is closed")
+        vps.run("scrimplb unserve shop.example.com/socket --drop-guards")
 
     def check_dashboard(self, vps):
         self.assertNotIn(":9990", run(*vps.machine.enter_network, "ss", "-ltn"))
@@ -156,7 +179,7 @@ class Long(ComposeCase):
         vps = ComposeHost(self, "vps", VPS, "compose.yaml")
         vps.configure(command="balancer --tunnel")
         vps.compose(UP)
-        vps.wait(lambda: "Add NET_ADMIN, NET_RAW to" in vps.health().stdout, "the reason is shown")
+        vps.wait(lambda: "Add NET_RAW to" in vps.health().stdout, "the reason is shown")
         vps.override(*files_of(section_of("docker.md", "Add a backend"), "yaml"))
         vps.compose(UP)
         invitation = vps.compose(invite)
