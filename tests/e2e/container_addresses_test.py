@@ -132,8 +132,8 @@ class AddressCase(ContainerCase):
             engine.run("private", {}, *place)
             wait_until(lambda: upstream not in target.read_text(), 30, "the address is withdrawn")
             self.cluster.wait_quiet(0.5)
-            holds_for(lambda: (self.get(SHOP).backend or None, self.get(BLOG).backend) ==
-                      (None, "blog"), 0.5, "only the shop is down")
+            holds_for(lambda: not self.get(SHOP).backend, 0.5, "the shop is down")
+            holds_for(lambda: self.get(BLOG).backend == "blog", 0.5, "the blog is served")
             engine.run("shop", {"scrimplb.domains": SHOP}, "--expose=80")
         self.wait_answered(SHOP, "shop")
 
@@ -156,6 +156,16 @@ class WithPackages(AddressCase):
 
     def test_a_published_port_while_both_are_stopped(self) -> None:
         self.check_handover(self.node_stopped(), self.watcher_killed(), port=free_port())
+
+    def test_a_disconnected_network_while_the_watcher_is_dead(self) -> None:
+        engine, target = self.host.engine, pathlib.Path(self.cluster.nginx.target)
+        self.addCleanup(engine, "rm", "--force", "--time=0", "shop")
+        engine.run("shop", {"scrimplb.domains": SHOP}, "--expose=80", "--network=web",
+                   f"--ip={ADDRESS}")
+        self.wait_answered(SHOP, "shop")
+        with self.watcher_killed():
+            engine("network", "disconnect", "web", "shop")
+            wait_until(lambda: ADDRESS not in target.read_text(), 30, "the address is withdrawn")
 
     def test_restarts_lose_no_request(self) -> None:
         self.wait_answered(BLOG, "blog")

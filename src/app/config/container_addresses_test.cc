@@ -16,10 +16,13 @@ TEST(ContainerAddresses, without_a_watcher_only_addresses_with_evidence_remain) 
                               .applications = {{{"name", name}, {"application-port", 80}}},
                               .evidence = std::move(evidence)};
     };
-    ContainerFile file{.containers = {entry("kept", "a", {{proof, "IFINDEX=15\n"}}),
-                                      entry("replaced", "b", {{proof, "IFINDEX=5\n"}}),
-                                      entry("replica", "b", {{proof + "-gone", "x"}}),
-                                      entry("unknown", "c", {})}};
+    const ContainerFile written{.containers = {entry("kept", "a", {{proof, "IFINDEX=15\n"}}),
+                                               entry("replaced", "b", {{proof, "IFINDEX=5\n"}}),
+                                               entry("replica", "b", {{proof + "-gone", "x"}}),
+                                               entry("unknown", "c", {})}};
+    ASSERT_TRUE(write_container_file(proof + ".json", written));
+    ContainerFile file = read_container_file(proof + ".json");
+    std::filesystem::remove(proof + ".json");
     EXPECT_TRUE(withdraw_unverified(file, proof).unverified.empty()) << "0.5.0 wrote the file";
 
     file.uses_lock = true;

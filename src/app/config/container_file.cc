@@ -20,7 +20,7 @@ static void visit_fields(StructFields& json, PublishedApplication& published) {
 
 static void visit_fields(StructFields& json, AddressEvidence& evidence) {
     json.required("path", evidence.path);
-    json.required("text", evidence.text);
+    json.required("text", evidence.text, any_text);
 }
 
 static void visit_fields(StructFields& json, ContainerEntry& entry) {
