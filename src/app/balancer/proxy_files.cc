@@ -55,7 +55,7 @@ Result<admin::FirewallRules> read_own_firewall(const admin::FirewallRules& ports
     admin::FirewallRules rules = read_firewall(ports, [&](const std::vector<std::string>& argv) {
         Result<std::string> listing = runtime::ask_program(argv);
         has_listed |= listing.has_value();
-        if (!listing && (argv[0] == "iptables" || argv[0] == "nft") &&
+        if (!listing && error.empty() && (argv[0] == "iptables" || argv[0] == "nft") &&
             !runtime::find_program(argv[0]).empty())
             error = listing.error().message;
         return listing;
