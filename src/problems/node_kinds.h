@@ -52,8 +52,8 @@ inline constexpr ProblemKind container_not_served{
 inline constexpr ProblemKind container_approval{
     "container-approval", ProblemSeverity::Note, "A container has only another proxy's labels",
     "Another proxy's labels, or the variable `VIRTUAL_HOST`, do not publish a container until you "
-    "approve it. Review its sites with `scrimplb containers ROLE`, and approve it with "
-    "`--confirm`. To keep a container private and hide this note, add the label "
+    "approve it. Review its sites with `scrimplb containers balancer` (or `backend`), and approve "
+    "it with `--confirm`. To keep a container private and hide this note, add the label "
     "`scrimplb.enable=false`. For a week after the upgrade from 0.5.0, this note also lists the "
     "containers that the upgrade approved."};
 
