@@ -109,7 +109,7 @@ class DeliveryCase(FleetCase):
         port = str(APPLICATION_PORT)
         return [
             Change(host, ["reload"], "reload", FORBIDDEN),
-            Change(host, ["serve", domain("new"), port, *here], "new", OPEN),
+            Change(host, ["serve", domain("new"), port, "--drop-guards", *here], "new", OPEN),
             Change(host, ["serve", domain("serve"), port, "--allow", OFFICE, "--force", *here],
                    "serve", FORBIDDEN),
             Change(host, ["set", domain("set"), "allow", OFFICE, *here], "set", FORBIDDEN),

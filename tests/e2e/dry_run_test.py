@@ -95,8 +95,12 @@ class DryRun(Planning):
         self.both(b3, "unset", WEB, "allow", status=WELL, cause="-> everybody")
 
     def test_a_final_slash_that_opens_a_path(self):
+        admin = Server("admin", "0.0.0.0", 8081)
+        with in_network(self.lb.network):
+            admin.start()
+        self.addCleanup(admin.stop)
         self.scrimplb(self.lb, "serve", WEB, "8080")
-        self.scrimplb(self.lb, "serve", f"{WEB}/admin", "8080", "--basic-auth", USER)
+        self.scrimplb(self.lb, "serve", f"{WEB}/admin", "8081", "--basic-auth", USER)
         self.both(self.lb, "set", f"{WEB}/admin", "paths", "/admin/",
                   cause=f"{WEB}/admin: basic auth -> everybody")
         self.assertEqual(self.lb.get(path="/admin").status, 401)

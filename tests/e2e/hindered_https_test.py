@@ -88,7 +88,7 @@ class Story(HttpsCase):
         self.front.lags = True
         self.assertIn(ISSUED, self.type(
             balancer, f"scrimplb serve {CDN} 8080 --allow 192.0.2.0/24,{BALANCER},127.0.0.0/8"))
-        self.type(balancer, f"scrimplb serve {NAMED} 8080")
+        self.type(balancer, f"scrimplb serve {NAMED} 8080 --drop-guards")
         self.wait_for("the shop", lambda: self.visit_trusting(balancer, NAMED))
         unknown = "/.well-known/acme-challenge/of-the-application"
         self.assertEqual(get(CDN, unknown)[0], 403)

@@ -127,7 +127,7 @@ class Housekeeping(BootedCase):
         self.machine.run("rm /usr/sbin/logrotate")
         wait_rotated([True, True, True])
         self.visit(HOME.domain)
-        self.assertIn("curl", logs[1].read_text())
+        wait_until(lambda: "curl" in logs[0].read_text(), PATIENCE, "nginx writes the new log")
 
 
 if __name__ == "__main__":

@@ -219,7 +219,7 @@ class OtherLockouts(LockoutCase):
         wait_until(lambda: accepts(port), PATIENCE, "the TCP site is served", 0.1)
         self.cluster.wait_quiet(0.5)
         connection = self.enterContext(socket.create_connection(("127.0.0.1", port), PATIENCE))
-        connection.sendall(b"GET /socket HTTP/1.1\r\n\r\n")
+        connection.sendall(b"GET /socket HTTP/1.1\r\nUpgrade: websocket\r\n\r\n")
         self.assertIn(b" 101 ", connection.recv(4096))
         with packaged.daemon_stopped():
             file = self.folder / "database.json"

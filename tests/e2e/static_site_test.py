@@ -76,7 +76,7 @@ class Exports(FolderCase):
                 self.expect(f"{site}/{name}?_rsc=1", 403)
                 response = self.lb.get(domain, f"{prefix}/{name}", OFFICE)
                 self.assertEqual((response.body, response.headers["cache-control"]),
-                                 (name, "no-cache"))
+                                 (name, "private, no-cache"))
             for name in public:
                 self.expect(f"{site}/{name}", 200, name)
             self.change("unset", f"{site}/a", "allow")
