@@ -7,6 +7,7 @@ import unittest
 
 from harness.case import WEB
 from harness.fleet import FAILED, WELL, Server, in_network, site
+from harness.pages import command_of
 from harness.socket_client import ask
 from one_machine_test import OTHER, OneMachine
 
@@ -68,6 +69,9 @@ class ClosedLogin(OneMachine):
         path.write_text(json.dumps(written))
         balancer.verb("reload")
         balancer.wait_answer(503)
+        fix = command_of("troubleshooting.md", "scrimplb set SITE auth-check")
+        self.assertIn("/admin.", self.type(balancer, *fix.replace("SITE", WEB).split()[1:],
+                                           status=FAILED))
         self.type(balancer, "set", WEB, "auth-check", "off")
         self.assertEqual(balancer.get().status, 200)
         balancer.wait_status(WELL)

@@ -51,6 +51,14 @@ class Recipes(TaskCase):
                           "proxy_read_timeout 600", "least_conn"):
             self.assertIn(directive, configuration.lower())
 
+    def test_only_an_identity_proxy_names_the_user(self) -> None:
+        machine = self.start_shop()
+        self.follow(machine, commands_of("requests.md", "Identity headers"))
+        visit = f"curl -sk -H 'Remote-User: ann' --connect-to ::{BALANCER} https://{DOMAIN}/"
+        self.assertEqual(
+            [json.loads(self.print_of(visit, self.add_machine(each)))["headers"].get("remote-user")
+             for each in ("10.0.0.7", "10.0.0.8")], ["ann", None])
+
     def test_redirects(self) -> None:
         machine = self.start_shop()
         self.follow(machine, commands_of("recipes.md", "Redirect"))

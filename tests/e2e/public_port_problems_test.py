@@ -17,11 +17,14 @@ from harness.fleet import (APPLICATION_PORT, DEGRADED, OFFICE, PATIENCE, WEB, Ba
                            Host, in_network, site)
 from harness.machine import run
 from harness.node import SCRIMPLB
+from harness.pages import command_of
 from harness.problems import wait_codes, wait_only
 from harness.receiver import Receiver
 
 PUBLIC, PUBLIC6 = "203.0.113.6", "2001:db8::6"
 STRANGER, STRANGER6 = "203.0.113.99", "2001:db8::99"
+CLOSE = command_of("security.md", "scrimplb close-port").split()[1:]
+DISMISS = command_of("security.md", "scrimplb set firewalled-ports").split()[1:]
 OFFICE_ONLY = [f"{OFFICE}/32"]
 UNIT = "scrimplb-closed-ports.service"
 
@@ -137,7 +140,7 @@ class PublicPorts(FleetCase):
         self.assertIn("guard-bypassed", backend.codes())
         self.assertFalse((self.etc / "systemd/system" / UNIT).exists())
 
-        self.type(backend, "set", "firewalled-ports", "8080")
+        self.type(backend, *DISMISS)
         for host in (backend, balancer):
             wait_codes(host.status)
 
@@ -168,7 +171,7 @@ class PublicPorts(FleetCase):
         self.assertFalse(reaches(second))
         backend.verb("reload")
         backend.wait_problem("config-warning", "lb2", "close-port 8080")
-        self.type(backend, "close-port", "8080")
+        self.type(backend, *CLOSE)
         self.assertTrue(reaches(first) and reaches(second))
         self.assertFalse({"config-warning", "guard-bypassed"} & backend.codes())
 

@@ -16,7 +16,7 @@ from harness.node import SCRIMPLB
 from harness.process import run, try_run
 from harness.released import LATEST_RELEASE, RELEASE_0_3, RELEASE_0_4, released_program
 from harness.wait import wait_until
-from planning_test import OTHER, Planning
+from planning_test import OTHER, UNCONFIRMED, Planning
 
 SOON = "--timeout=2s"
 PASSWORDS = ("old", "new", "third")
@@ -413,10 +413,11 @@ class StoredChanges(SharedCase):
         old = released_program(LATEST_RELEASE)
         self.restart(self.lb, old)
         b1, b2 = (self.backend(name, config=self.own_folder(name)) for name in ("b1", "b2"))
-        for host, password in ((b1, "old"), (b2, "third")):
+        for host, password, status in ((b1, "old", WELL), (b2, "third", UNCONFIRMED)):
             self.restart(host, old)
-            run(old, "serve", WEB, "8080", "--basic-auth", user(password), "--deny", VISITOR,
-                "--config-file", host.node.config_path)
+            served = try_run(old, "serve", WEB, "8080", "--basic-auth", user(password),
+                             "--deny", VISITOR, "--config-file", host.node.config_path)
+            self.assertEqual(served.returncode, status, served.stdout)
         for words in (("set", WEB, "basic-auth", user("new")), ("unset", WEB, "deny"),
                       ("set", f"{WEB}/admin", "allow", OFFICE)):
             run(old, *words, "--config-file", b1.node.config_path)

@@ -10,10 +10,12 @@ import unittest
 from harness import login
 from harness.authority import Authority
 from harness.echo import Echo
-from harness.fleet import FleetCase, Json, site
+from harness.fleet import PATIENCE, FleetCase, Json, site
+from harness.pages import command_of
 from harness.process import run
 from harness.proxy import make_certificate
 from harness.root import enter_namespace
+from harness.wait import wait_until
 
 NAME, ADDRESS = "app.hosting.test", "10.0.0.80"
 PORTS = {"web": 8441, "rpc": 8442, "sso": 8443, "own": 8444, "by-domain": 8445}
@@ -75,12 +77,16 @@ class TrustedTargets(FleetCase):
             balancer.wait_problem("app-untrusted", f"certificate of {name} at", "self-signed")
         backend.wait_problem("app-untrusted", "self-signed")
         balancer.must("reload")
+        # The proxy may still have an idle connection to the real authentication service.
+        wait_until(lambda: balancer.get("wiki.scrimp.test").status != 302, PATIENCE, "it is closed",
+                   every=2)
         for name in ("web", "rpc", "wiki"):
             self.assertGreaterEqual(balancer.get(f"{name}.scrimp.test").status, 500, name)
         self.assertEqual([each.asked for each in impostors.values()], [{}] * 3)
         self.assertEqual(balancer.get("own.scrimp.test").status, 200)
 
-        backend.announce(hosted("web") | {"verify-backend": False})
+        *_, key, value = command_of("troubleshooting.md", "scrimplb set SITE verify-").split()
+        backend.announce(hosted("web") | {key: json.loads(value)})
         balancer.wait_answer(200)
 
 
