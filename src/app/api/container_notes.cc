@@ -9,6 +9,7 @@ namespace scrimp::app {
 
 std::vector<Problem> container_approval_notes(const ContainerReport& report, bool is_balancer) {
     std::vector<Problem> notes;
+    notes.reserve(report.unapproved.size());
     for (const std::string& name : report.unapproved) {
         notes.push_back(
             {&problems::container_approval, name,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/site_problems.h"
 #include "app/config/application_files.h"
 #include "app/setup/balancer_queries.h"
@@ -44,10 +46,12 @@ void accept_open_logins(plan::ApplicationFile& file, const std::string& domain,
             const bool is_site = &part == &parts.front();
             const std::string path = is_site ? "" : part.options->paths.front();
             entry.set(path, service::option_key::auth_check, service::auth_check_off);
-            command.report("note", "the authentication service allows anonymous visitors of " +
-                                       domain + path +
-                                       ", so --force sets `auth-check` to `off`. To keep the "
-                                       "check, set it to a path that requires authentication");
+            command.report(
+                "note",
+                fmt::format("the authentication service allows anonymous visitors of {}{}, so "
+                            "--force sets `auth-check` to `off`. To keep the check, set it to a "
+                            "path that requires authentication",
+                            domain, path));
             if (is_site) break;
         }
     }

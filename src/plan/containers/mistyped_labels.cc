@@ -28,9 +28,10 @@ bool resembles_prefix(std::string_view typed, std::string_view prefix) {
 std::string intended_label(std::string_view key) {
     constexpr std::string_view own = "scrimplb";
     // This covers com.scrimplb.allow, and a label that was put among the environment variables.
-    if (const std::size_t at = key.find(".scrimplb."); at != std::string_view::npos)
+    if (const std::size_t at = key.find(".scrimplb."); at != std::string_view::npos) {
         return restricts_site(key.substr(at + own.size() + 2)) ? std::string(key.substr(at + 1))
                                                                : "";
+    }
     // The dot itself may be missing or mistyped, so each length of the prefix is tried.
     for (std::size_t size = std::min(key.size(), own.size() + 2); size > 0; --size) {
         const std::string_view typed = key.substr(0, size);

@@ -85,7 +85,7 @@ std::vector<std::string> missing_entries(std::string_view key, const Json& list,
 Result<Json> edited_list(const std::string& subject, std::string_view key, const Json& list,
                          const ListEdit& edit) {
     namespace option = service::option_key;
-    const Json result = with_entries(key, without_entries(key, list, edit.removed), edit.added);
+    Json result = with_entries(key, without_entries(key, list, edit.removed), edit.added);
     const std::string name = fmt::format("{}{}{}", key, subject.empty() ? "" : " of ", subject);
     if (const Result<void> uncovered = check_uncovered(name, result, edit.removed); !uncovered)
         return tl::unexpected(uncovered.error());

@@ -117,7 +117,7 @@ std::string sentences(const std::vector<std::string>& lines) {
 
 /// Says how to continue, with or without the opening.
 std::string advice_against_opening(SiteVerb verb, const Review& review, bool drops_guards) {
-    const std::string accept = "To remove this protection, repeat the command with --drop-guards";
+    std::string accept = "To remove this protection, repeat the command with --drop-guards";
     if (drops_guards) {
         return "`serve` replaces all options, whereas `scrimplb set SITE KEY VALUE` changes one "
                "and keeps the guards. " +

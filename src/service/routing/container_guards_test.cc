@@ -33,9 +33,10 @@ class GuardedContainers : public testing::Test {
         listed.clear();
         for (const Container& container : containers) {
             listed.push_back({container.service, {}});
-            for (const std::string& each : container.sites)
+            for (const std::string& each : container.sites) {
                 listed.back().applications.insert(
                     files.emplace_back(container_site(each)).name.text());
+            }
         }
         record();
     }
