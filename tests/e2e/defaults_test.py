@@ -134,8 +134,7 @@ class Connections(DefaultsCase):
             pathlib.Path(private.main).read_text().replace("14400s", "4h")))}
         self.assertEqual(
             {name for name in different if not name.endswith(("_temp_path", "_cpu_affinity"))},
-            {"user", "daemon", "pid", "load_module", "include", "error_log", "access_log",
-             "log_format"})
+            {"user", "daemon", "pid", "load_module", "include", "error_log", "access_log"})
         self.assertIn("access-log", machine.root.file(CONFIGURATION).read_text())
         self.assertIn("access-log", private.settings())
 

@@ -100,17 +100,19 @@ class Housekeeping(BootedCase):
 
     @only_nginx
     def test_old_workers_end_only_if_a_new_guard_lacks_memory(self):
+        # A ban on the WebSocket's own site would close it in any case.
+        self.machine.run("mkdir -p /srv/blog; echo hello >/srv/blog/index.html;"
+                         f"scrimplb serve http://{BLOG} /srv/blog")
         visitor = self.open_websocket()
-        self.machine.run(f"scrimplb set http://{HOME.domain} deny 192.0.2.1")
+        self.machine.run(f"scrimplb set http://{BLOG} deny 192.0.2.1")
         self.machine.run("scrimplb activation reclaim")
         self.assertIn("old-workers 1 1", self.machine.run("scrimplb activation status"))
         self.machine.run("echo 'MemAvailable: 1000 kB' >/run/meminfo; for unit in scrimplb "
                          "scrimplb-activate; do nsenter --mount --target "
                          "$(systemctl show --value --property MainPID $unit) "
                          "mount --bind /run/meminfo /proc/meminfo; done")
-        self.machine.run(
-            f"scrimplb set http://{HOME.domain} deny 192.0.2.1,127.0.0.1 --timeout 60s")
-        self.assertEqual(self.visit(HOME.domain), "403")
+        self.machine.run(f"scrimplb set http://{BLOG} deny 192.0.2.1,127.0.0.1 --timeout 60s")
+        self.assertEqual(self.visit(BLOG), "403")
         self.wait_closed(visitor)
 
     @only_nginx
