@@ -145,9 +145,9 @@ std::string without_port(const std::string& authority) {
 std::string tls_check_request(const Check& check, const Endpoint& to) {
     SCRIMP_ASSERT(check.tls);
     const std::string authority = authority_of(check, to);
-    const std::string name = without_port(check.tls_name.empty() ? authority : check.tls_name);
+    const std::string host = without_port(check.tls_name.empty() ? authority : check.tls_name);
     TlsCheckRequest request{
-        {"https://" + name + ":" + std::to_string(to.port) + "/"},
+        {"https://" + host + ":" + std::to_string(to.port) + "/"},
         to.text(),
         check.path,
         static_cast<std::uint32_t>(check.timeout / std::chrono::milliseconds{1}),
