@@ -2,7 +2,6 @@
 
 import collections
 import random
-import time
 
 from harness.case import WEB
 from harness.network import network_for_module
@@ -75,6 +74,8 @@ class Instances(TrafficCase):
             return {server.name for of_host in servers.values() for server in of_host}
         wait_until(lambda: self.answers(requests=200) == every(), 30, "every instance answers")
         chance = random.Random(7)
+        # A reload restarts the round-robin, so only the quiet phases are sure to reach all 20.
+        self.quiet = 1
         restarts = size("RESTARTS", small=5, whole=300)
         with self.row("instances that restart on another port", restarts) as traffic:
             for restart in range(1, restarts + 1):
@@ -88,7 +89,8 @@ class Instances(TrafficCase):
                 gone = f"{old.address}:{old.port}"
                 wait_until(lambda at=gone: at not in self.cluster.nginx.servers(), 20,
                            f"{gone} is out of the configuration")
-                time.sleep(1)  # Until no old worker of the proxy takes a request.
+                wait_until(self.balancer.is_rolled_out, 20, "the proxy has loaded it")
+                self.cluster.nginx.wait_for_old_workers(20)
                 old.stop()
         wait_until(lambda: self.answers(requests=200) == every(), 30, "every instance answers")
         shares = collections.Counter()
