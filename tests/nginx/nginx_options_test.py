@@ -2,8 +2,11 @@
 shows it."""
 
 import base64
+import collections
+import functools
 import http.client
 import json
+import queue
 import socket
 import ssl
 import subprocess
@@ -198,12 +201,54 @@ class Backends(OptionsCase):
     def asked(self, nginx, times=20, **request):
         return {json.loads(nginx.ask(**request)[1])["port"] for _ in range(times)}
 
-    def test_each_way_of_choosing_leads_to_backends(self):
-        here, there = self.backend(), self.backend()
-        for balance, chosen in (("round-robin", 2), ("least-conn", 2), ("random-two", 2),
-                                ("ip-hash", 1)):
-            nginx = self.serve({"balance": balance}, here, there)
-            self.assertEqual(len(self.asked(nginx)), chosen, balance)
+    def shares_under_uneven_load(self, balance):
+        """Returns how many of 60 requests each backend receives while it has other requests running.
+
+        The loads differ by two, because a worker may send a response before it stops counting that
+        request."""
+        loads = {"idle": 0, "busy": 2, "busiest": 4}
+        arrived = queue.Queue()
+
+        def respond(name, connection):
+            with connection:
+                connection.sendall(f"HTTP/1.0 200 OK\r\n\r\n{name}".encode())
+
+        def talk(name, connection, _):
+            if connection.recv(65536).startswith(b"GET /hold"):
+                arrived.put((name, self.enterContext(connection)))
+            else:
+                respond(name, connection)
+
+        nginx = self.serve({"balance": balance},
+                           *(self.raw_backend(functools.partial(talk, name)) for name in loads))
+        held = collections.defaultdict(list)
+        while any(len(held[name]) < load for name, load in loads.items()):
+            self.assertLess(sum(map(len, held.values())), 50, "a backend receives too few requests")
+            client = self.enterContext(nginx.connect())
+            client.sendall(b"GET /hold HTTP/1.1\r\nHost: web.example\r\n\r\n")
+            name, connection = arrived.get(timeout=10)
+            held[name].append((client, connection))
+        for name, load in loads.items():
+            for client, connection in held[name][load:]:
+                respond(name, connection)
+                with http.client.HTTPResponse(client) as response:
+                    response.begin()
+                    self.assertEqual(response.read(), name.encode())
+        return collections.Counter(nginx.ask()[1].decode() for _ in range(60))
+
+    def test_round_robin_ignores_the_load(self):
+        self.assertEqual(self.shares_under_uneven_load("round-robin"),
+                         {"idle": 20, "busy": 20, "busiest": 20})
+
+    def test_least_conn_chooses_the_backend_with_the_fewest_requests(self):
+        self.assertEqual(self.shares_under_uneven_load("least-conn"), {"idle": 60})
+
+    def test_random_two_chooses_any_backend_but_the_busiest(self):
+        self.assertEqual(set(self.shares_under_uneven_load("random-two")), {"idle", "busy"})
+
+    def test_ip_hash_keeps_a_client_on_one_backend(self):
+        nginx = self.serve({"balance": "ip-hash"}, self.backend(), self.backend())
+        self.assertEqual(len(self.asked(nginx)), 1)
 
     def test_a_cookie_leads_to_its_backend_while_it_lives(self):
         backends = {each.port: each for each in (self.backend(), self.backend(), self.backend())}
