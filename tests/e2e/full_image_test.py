@@ -18,6 +18,11 @@ from harness.pages import commands_of, files_of, section_of
 from harness.process import ROOT, Process, run
 
 UP, SERVE = commands_of("docker.md", "Start a balancer")
+# Maps root to the user nobody, as a rootless engine does. The process keeps CAP_SYS_ADMIN until it
+# has created the namespace, because Ubuntu 24.04 restricts user namespaces without that capability.
+IN_USER_NAMESPACE = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
+                     "--inh-caps=+sys_admin", "--ambient-caps=+sys_admin",
+                     "unshare", "--map-root-user", "--net")
 # Creates an interface and a socket with the given names, and then runs a script for a role.
 ROOTLESS = f"""ip link add $0 type bridge
 exec {sys.executable} -c 'import socket, subprocess, sys
@@ -81,8 +86,7 @@ class Short(ComposeCase):
                                     ("eth0", "containerd", "balancer", False),
                                     ("tap0", "other", "balancer", False),
                                     ("tap0", "containerd", "backend", False)):
-            output = run("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "unshare",
-                         "--map-root-user", "--net", "sh", "-ec", ROOTLESS, *words, check, cwd="/")
+            output = run(*IN_USER_NAMESPACE, "sh", "-ec", ROOTLESS, *words, check, cwd="/")
             self.assertEqual("rootless Docker" in output, is_rejected, words)
 
     def check_privileges(self, vps):
