@@ -6,6 +6,7 @@ Goal: all routed 10 s after the last start, 20 MB a balancer. Time and bytes are
 asserted: the machine of the test has its own pace.
 """
 
+import glob
 import os
 import re
 import time
@@ -45,6 +46,21 @@ def counters_of(node):
         noun = noun_or_not or noun
         counters[f"{noun} {verb}"] = int(number)
     return counters
+
+
+def wait_idle_kb(node):
+    """Returns the node's private memory at a moment when it is idle.
+
+    A periodic job, such as sampling the status for the history, uses up to 16 MB more for a
+    fraction of a second. The node frees that memory 50 ms after the job has ended."""
+    def idle_kb():
+        before = node.private_kb()
+        time.sleep(0.5)
+        is_asleep = all(") S " in text_of(path)
+                        for path in glob.glob(f"/proc/{node.pid}/task/*/stat"))
+        after = node.private_kb()
+        return is_asleep and abs(after - before) < 100 and after
+    return wait_until(idle_kb, SECONDS, f"{node.name} is idle")
 
 
 def total_of(counters, what):
@@ -87,15 +103,21 @@ class Scale(ClusterCase):
 
         def all_active():
             for balancer in balancers:
-                if balancer.name not in active and balancer.log_lines("rollout activated", said):
+                # A rollout that a newer table has overtaken logs no count. If that table yields the
+                # same configuration, only an unchanged rollout logs it.
+                if balancer.name not in active and any(
+                        re.search("rollout (activated|unchanged)", line)
+                        for line in balancer.log_lines(said)):
                     active[balancer.name] = time.monotonic()
             return len(active) == len(balancers)
         wait_until(all_active, SECONDS, f"{count} applications active everywhere", every=0.1)
+        self.cluster.nginx.wait_for_old_workers(SECONDS)
         return active
 
     def assert_small(self, balancers):
         for balancer in balancers:
-            now, most = balancer.memory_kb()
+            now = wait_idle_kb(balancer)
+            _, most = balancer.memory_kb()
             print(f"memory of {balancer.name}: {now / 1024:.1f} MB, at most {most / 1024:.1f} MB")
             self.assertLessEqual(now, BALANCER_KB, balancer.name)
 
@@ -131,8 +153,8 @@ class Scale(ClusterCase):
             target = balancer.config["load-balancer-config"]["generator-target"]
             self.assertEqual(text_of(target).count("\nupstream scrimp_b"),
                              2 * BACKENDS * APPLICATIONS)
-            reloads = balancer.log_lines("rollout activated")[-1].rsplit(",", 1)[1]
-            print(f"{balancer.name}:{reloads}")
+            reloads = re.findall(r"\d+ reloads? so far", balancer.log())[-1]
+            print(f"{balancer.name}: {reloads}")
         for i in ANSWERING:
             self.assert_answered(f"b{i:02}", 0, 17, APPLICATIONS - 1)
         self.assert_nginx_whole()
