@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
 # The machines of ./dev fresh: each a view of the bare root, whose changes are its own. Sourced by
-# scripts/fresh.sh, which sets folder, place, user and home.
+# scripts/fresh.sh, which sets here, folder, place, user and home.
 
 # remove_control_group PATH
 remove_control_group() {
@@ -20,28 +20,8 @@ make_control_group() {
 
 # machine NAME [OTHER]: with what another machine has got so far.
 machine() {
-    local disk=$folder/$1 lower=${2:+$folder/$2/changes:}$folder/bare device
-    root=$disk/root
-    mkdir -p "$disk"/{changes,work,root}
-    mount -t overlay overlay \
-        -o "lowerdir=$lower,upperdir=$disk/changes,workdir=$disk/work" "$root"
-    mount -t proc proc "$root/proc"
-    mount -t sysfs -o ro sysfs "$root/sys"
-    mount -t tmpfs -o mode=755 tmpfs "$root/run"
-    mount -t tmpfs -o mode=755 tmpfs "$root/dev"
-    for device in null:1:3 zero:1:5 full:1:7 random:1:8 urandom:1:9 tty:5:0; do
-        IFS=: read -r device major minor <<<"$device"
-        mknod -m 666 "$root/dev/$device" c "$major" "$minor"
-    done
-    mkdir "$root/dev/pts" "$root/dev/shm" "$root/dev/net"
-    mknod -m 666 "$root/dev/net/tun" c 10 200
-    mount -t devpts -o newinstance,ptmxmode=0666,mode=620,gid=5 devpts "$root/dev/pts"
-    mount -t tmpfs -o mode=1777 tmpfs "$root/dev/shm"
-    ln -s pts/ptmx "$root/dev/ptmx"
-    ln -s /proc/self/fd "$root/dev/fd"
-    for device in stdin:0 stdout:1 stderr:2; do
-        ln -s "/proc/self/fd/${device#*:}" "$root/dev/${device%:*}"
-    done
+    "$here/systemd_machine.sh" mount "$folder/$1" "${2:+$folder/$2/changes:}$folder/bare"
+    root=$folder/$1/root
     cp --remove-destination /etc/resolv.conf "$root/etc/resolv.conf"
     echo "127.0.0.1 localhost $(hostname)" >"$root/etc/hosts"
     echo "$1" >"$root/etc/hostname"
@@ -108,26 +88,18 @@ plug_in() {
 boot() {
     local starter first=
     mkdir "$control_group/$1"
-    # shellcheck disable=SC2016  # Expanded by the shell that becomes the machine's first process.
-    sh -c 'echo $$ >"$0/cgroup.procs"; exec "$@"' "$control_group/$1" \
-        unshare --mount --pid --net --uts --ipc --cgroup --fork --kill-child bash -ec '
-        hostname "$0"
-        cd "$1"
-        mount -t proc proc proc
-        mount -t sysfs -o ro sysfs sys
-        mount -t cgroup2 cgroup2 sys/fs/cgroup
-        mkdir -p old
-        pivot_root . old
-        exec env -i container=lxc PATH=/usr/sbin:/usr/bin:/sbin:/bin chroot . \
-            setpriv --bounding-set=-sys_boot \
-            sh -c "umount -l /old; exec /lib/systemd/systemd --system"' \
-        "$1" "$folder/$1/root" </dev/null >"$folder/$1/console" 2>&1 &
+    unshare --net "$here/systemd_machine.sh" boot "$folder/$1" "$control_group/$1" \
+        </dev/null >"$folder/$1/console" 2>&1 &
     starter=$!
-    until [ -n "$first" ]; do
+    # Until systemd runs, a command in the new namespaces would still see this machine's files.
+    until grep -qsx systemd "/proc/${first:-0}/comm"; do
         sleep 0.1
-        first=$(cat "/proc/$starter/task/$starter/children")
+        first=$(tr -d ' ' <"/proc/$starter/task/$starter/children") || {
+            cat "$folder/$1/console"
+            return 1
+        }
     done
-    declare -g "starter_of_$1=$starter" "first_of_$1=${first%% *}"
+    declare -g "starter_of_$1=$starter" "first_of_$1=$first"
     plug_in "$1" "$2"
     # Of a machine that is degraded systemctl says so and fails.
     until { on "$1" systemctl is-system-running 2>/dev/null || true; } | grep -qE 'running|degraded'; do
@@ -145,7 +117,6 @@ restart() {
     on "$1" systemctl reboot 2>/dev/null || true # It may end with the machine.
     wait "${!starter}" || true
     remove_control_group "$control_group/$1"
-    mount -t tmpfs -o mode=755 tmpfs "$folder/$1/root/run"
     boot "$1" "$2"
 }
 
