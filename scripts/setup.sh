@@ -127,8 +127,8 @@ setup_suite() {
     if grep -q 'harness\.aws_' "$@"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$@"; then fetch_docker; fi
     if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
-    if grep -q 'harness\.guest' "$@"; then fetch_kernel; fi
-    if grep -q 'harness\.small_server' "$@"; then fetch_server_image; fi
+    if grep -q KernelGuest "$@"; then fetch_kernel; fi
+    if grep -q SmallServer "$@"; then fetch_server_image; fi
 }
 
 # install_missing [PACKAGE…]: installs these packages, and those that every build needs.
@@ -208,7 +208,7 @@ fetch_kernel() {
     mv $folder build/kernel
 }
 
-# Downloads the system that tests/e2e/harness/small_server.py boots.
+# Downloads the system that SmallServer in tests/e2e/harness/machines/qemu.py boots.
 fetch_server_image() {
     install_missing qemu-system-x86 e2fsprogs mmdebstrap
     [ -d build/server-image ] || as_root scripts/bare_root.sh \

@@ -18,7 +18,6 @@ import statistics
 import sys
 import time
 
-from harness.installed import inside  # type: ignore
 from harness.node import SCRIMPLB  # type: ignore
 from harness.process import tidy_up_on_exit  # type: ignore
 
@@ -132,7 +131,7 @@ def main() -> int:
         # One client serves all products, and must keep its schedule while they are overloaded.
         os.nice(-10)
         gc.set_threshold(100_000)
-        with inside(network.add_machine(images.create([], [])).name):
+        with network.add_machine(images.create([], [])).network.enter():
             results = asyncio.run(measure(clusters, arguments.situations * arguments.rounds))
     print("| situation | product | requests | failed GETs | failed POSTs | mean, s | p95, s "
           "| recovery, s |")

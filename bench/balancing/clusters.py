@@ -4,7 +4,6 @@ import json
 import sys
 from typing import Any
 
-from harness.installed import inside  # type: ignore
 from harness.process import Process  # type: ignore
 
 from ..rivals.machines import ENVIRONMENT, Network
@@ -57,7 +56,7 @@ class Cluster:
         self.backends = [network.add_machine(backend_image) for _ in range(BACKENDS)]
         self.applications = []
         for each in self.backends:
-            with inside(each.name):
+            with each.network.enter():
                 process = Process([sys.executable, "-I", application.__file__, each.address],
                                   each.log_path)
             network.addCleanup(process.kill)
@@ -69,14 +68,14 @@ class Cluster:
         _shell(self.balancer, "scrimplb setup balancer")
         for each in self.backends:
             _shell(self.balancer, "scrimplb invite --print >/srv/invitation")
-            each.root.file("/srv/invitation").write_text(
-                self.balancer.root.file("/srv/invitation").read_text())
+            each.file("/srv/invitation").write_text(
+                self.balancer.file("/srv/invitation").read_text())
             each.systemctl("start", "scrimplb")
             _shell(each, "scrimplb setup backend </srv/invitation; scrimplb serve "
                          f"http://{DOMAIN} {application.PORT} --health-check /health {flags}")
 
     def start_traefik(self) -> None:
-        self.balancer.root.file("/etc/shop.yml").write_text(json.dumps({"http": {
+        self.balancer.file("/etc/shop.yml").write_text(json.dumps({"http": {
             "routers": {"shop": {"rule": f"Host(`{DOMAIN}`)", "service": "shop",
                                  "middlewares": ["retry"]}},
             "middlewares": {"retry": {"retry": {"attempts": BACKENDS}}},
@@ -88,11 +87,11 @@ class Cluster:
                             "--global.checkNewVersion=false")
 
     def start_caddy(self) -> None:
-        self.balancer.root.file("/etc/caddy/Caddyfile").write_text(
+        self.balancer.file("/etc/caddy/Caddyfile").write_text(
             CADDYFILE % " ".join(self._targets))
         self.balancer.systemctl("start", "caddy")
 
     def start_haproxy(self) -> None:
-        self.balancer.root.file("/etc/shop.cfg").write_text(HAPROXY + "".join(
+        self.balancer.file("/etc/shop.cfg").write_text(HAPROXY + "".join(
             f"    server s{number} {each}\n" for number, each in enumerate(self._targets)))
         self.balancer.start("haproxy", "-db", "-f", "/etc/shop.cfg")

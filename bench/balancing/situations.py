@@ -35,8 +35,8 @@ def _sending(number: signal.Signals) -> Action:
 SITUATIONS = {
     "slow": Situation(_sending(SLOW), _sending(SLOW)),
     "hung": Situation(_sending(signal.SIGSTOP), _sending(signal.SIGCONT)),
-    "power": Situation(lambda cluster, victim: cluster.backends[victim].unplug(),
-                       lambda cluster, victim: cluster.backends[victim].plug_in()),
+    "power": Situation(lambda cluster, victim: cluster.backends[victim].network.unplug(),
+                       lambda cluster, victim: cluster.backends[victim].network.plug_in()),
     "errors": Situation(_sending(FAILING), _sending(FAILING)),
     "spike": Situation(seconds=35, spike_seconds=10),
 }

@@ -11,7 +11,8 @@ import unittest
 from typing import Any
 
 from harness import NO_CLOUD  # type: ignore
-from harness.installed import Machine  # type: ignore
+from harness.installed import InstalledMachine  # type: ignore
+from harness.machines import network  # type: ignore
 from harness.packages import PackageCase  # type: ignore
 from harness.process import run  # type: ignore
 from harness.root import Root, base, enter_namespace  # type: ignore
@@ -70,32 +71,28 @@ class Images:
 
 
 class Network(unittest.TestCase):
-    """A switch with machines. It is a TestCase because the harness's Machine registers its
+    """A switch with machines. It is a TestCase because the harness's InstalledMachine registers its
     cleanups with one. `stack` stops the machines and removes the network."""
 
     def __init__(self, images: Images, stack: contextlib.ExitStack) -> None:
         super().__init__()
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=images.folder))
-        self.switch = f"scrimp-{os.getpid()}"
         self._machines = 0
         self._disk = stack.enter_context(tempfile.TemporaryDirectory(dir="/var/tmp"))
         stack.callback(self.doCleanups)
-        self.add_network(self.switch)
-        run("ip", "-n", self.switch, "link", "add", "machines", "up", "type", "bridge")
+        self.switch = network.Network.create()
+        self.addCleanup(self.switch.close)
+        with self.switch.enter():
+            network.make_switch()
 
     def add_machine(self, image: str) -> Any:
         self._machines += 1
-        machine = Machine(self, [f"10.0.0.{self._machines}"], image)
+        machine = InstalledMachine(self, [f"10.0.0.{self._machines}"], image)
         machine.environment.update(ENVIRONMENT)
         return machine
 
-    def add_network(self, name: str) -> None:
-        run("ip", "netns", "add", name)
-        self.addCleanup(run, "ip", "netns", "delete", name)
-        run("ip", "-n", name, "link", "set", "lo", "up")
-
-    def installed_root(self, network: str, image: str) -> Any:
-        root = Root(tempfile.mkdtemp(dir=self.folder), image, network)
+    def installed_root(self, machine: Any, image: str) -> Any:
+        root = Root(tempfile.mkdtemp(dir=self.folder), image, machine)
         for folder in filter(pathlib.Path.exists, map(root.file, DISK_FOLDERS)):
             on_disk, status = tempfile.mkdtemp(dir=self._disk), folder.stat()
             os.chown(on_disk, status.st_uid, status.st_gid)

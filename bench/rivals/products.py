@@ -12,7 +12,6 @@ import socket
 from typing import Any
 
 from harness.client import Client  # type: ignore
-from harness.installed import inside  # type: ignore
 from harness.process import Process  # type: ignore
 from harness.wait import wait_until  # type: ignore
 
@@ -59,10 +58,10 @@ class Product(abc.ABC):
         """Returns the names and versions of the programs."""
 
     def network(self) -> Any:
-        return inside(self.machine.name)
+        return self.machine.network.enter()
 
     def file(self, path: str) -> pathlib.Path:
-        return pathlib.Path(self.machine.root.file(path))
+        return pathlib.Path(self.machine.file(path))
 
     def shell(self, command: str) -> str:
         """Runs a command on the machine as root, and returns its output."""

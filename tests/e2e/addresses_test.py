@@ -10,7 +10,8 @@ import unittest
 
 from harness.capabilities import as_packaged
 from harness.case import WEB, ClusterCase
-from harness.machine import Machine, make_network
+from harness.machines.namespace import NamespaceMachine
+from harness.machines.network import SWITCH_ADDRESS, make_switch
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application, scrimplb
 from harness.wait import holds_for, wait_until
@@ -22,7 +23,7 @@ CONTAINERS = "172.17.0.1"
 
 def setUpModule():
     network_for_module()
-    make_network()
+    make_switch(SWITCH_ADDRESS)
 
 
 class Machines(unittest.TestCase):
@@ -35,8 +36,8 @@ class Machines(unittest.TestCase):
         self.node(self.balancer, "lb", lb=True, provider="dummy", **{"advertise-address": BALANCER})
 
     def machine(self, name, *addresses):
-        machine = Machine(name, self.directory, addresses)
-        self.addCleanup(machine.remove)
+        machine = NamespaceMachine(name, self.directory, *addresses)
+        self.addCleanup(machine.close)
         return machine
 
     def node(self, machine, name, **config):
@@ -72,7 +73,7 @@ class Machines(unittest.TestCase):
         self.backend(machine, "early")
         wait_until(lambda: "no interface has an address that others can reach" in machine.log(), 10,
                    "it says what it lacks")
-        machine.add_address("10.0.0.6")
+        machine.network.add_address("10.0.0.6")
         wait_until(lambda: self.upstreams() == ["10.0.0.6:8080"], 20, "it is served")
         self.assertNotIn("127.0.0.1", machine.log().replace("bind-address to 127.0.0.1", ""))
 
@@ -80,8 +81,8 @@ class Machines(unittest.TestCase):
         machine = self.machine("moved", "10.0.0.6")
         self.backend(machine, "moved")
         wait_until(lambda: self.upstreams() == ["10.0.0.6:8080"], 20, "it is served")
-        machine.remove_address("10.0.0.6")
-        machine.add_address("10.0.0.33")
+        machine.network.remove_address("10.0.0.6")
+        machine.network.add_address("10.0.0.33")
         wait_until(lambda: self.upstreams() == ["10.0.0.33:8080"], 20, "it is served again")
 
     def test_in_several_networks_the_route_to_the_balancer_decides(self):
@@ -92,7 +93,7 @@ class Machines(unittest.TestCase):
 
     def test_the_balancers_own_addresses_are_for_nodes_on_its_machine(self):
         for machine in (self.balancer, other := self.machine("other", "10.0.0.6")):
-            machine.add_address(CONTAINERS, "lo")
+            machine.network.add_address(CONTAINERS, "lo")
         self.backend(other, "elsewhere", **{"advertise-address": CONTAINERS})
         self.backend(other, "lost", port="9998", **{"advertise-address": "127.0.0.1"})
         self.backend(self.balancer, "here", port="9998", **{"advertise-address": BALANCER})

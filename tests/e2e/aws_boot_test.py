@@ -41,7 +41,7 @@ class Boot(CloudCase):
         balancer, backend = self.machines("balancer") + self.machines("backend")
         self.assertEqual(self.requests("/jq_"), [ELASTIC_IP], "only the backend installs jq")
         self.assertIn("admin@example.com", balancer.run("cat /etc/scrimplb/scrimp.json"))
-        self.assertEqual(backend.run("ps -o user= -C python3"), "app\n")
+        self.assertEqual(backend.run("ps -o user= -C python3"), "app")
         for machine in (balancer, backend):
             self.assertIn("Debian-Security", machine.run(
                 "systemctl is-active apt-daily-upgrade.timer;"

@@ -7,9 +7,9 @@ import unittest
 from harness.aws_account import FIXTURES, INTERNET
 from harness.aws_cloud import CloudCase
 from harness.aws_scaling import PENDING, Member
+from harness.machines.qemu import SmallServer
 from harness.pages import files_of, section_of
 from harness.process import run
-from harness.small_server import SmallServer
 
 SEED = "var/lib/cloud/seed/nocloud"
 # Without KVM, the guest is many times slower than an instance.
@@ -32,10 +32,11 @@ class Nano(CloudCase):
                    *(f"mkdir -p $(dirname /{path}); printf %s {shlex.quote(text)} >/{path}"
                      for path, text in files.items()),
                    f"echo {user_data} | base64 -d >/{SEED}/user-data"]
-        with self.vpc.enter():
-            self.guest = SmallServer(self, self.scratch, member.address, [], "\n".join(prepare),
-                                     FIXTURES / "root", subnet,
+        with self.vpc.router.enter():
+            self.guest = SmallServer(self.folder, self.scratch, member.address, [],
+                                     "\n".join(prepare), FIXTURES / "root", subnet,
                                      f"via {self.vpc.subnets[subnet][1]}")
+        self.addCleanup(self.guest.close)
 
     def print_journals(self) -> None:
         super().print_journals()

@@ -33,15 +33,15 @@ class Packages(TunnelCase):
         old.systemctl("restart", "scrimplb")
         self.type(old, command_of("upgrading.md", "mkdir"))
         self.run_on(old, backup)
-        old.unplug()
+        old.network.unplug()
         for name in ("scrimplb", "scrimplb-tunnel"):
             old.systemctl("kill", name)
 
         new = self.add_machine("10.0.0.9", VPS, with_nginx=True)
-        new.root.host_name = old.root.host_name
+        new.host_name = old.host_name
         for name in ("backup", "scrimplb.tgz"):
-            if old.root.file(f"/root/{name}").exists():
-                run("cp", "-a", old.root.file(f"/root/{name}"), new.root.file("/root"))
+            if old.file(f"/root/{name}").exists():
+                run("cp", "-a", old.file(f"/root/{name}"), new.file("/root"))
         self.run_application(new, address="127.0.0.1")
         stop, _, set_up = blocks_of("upgrading.md", "Backup and restore")[1]
         for command in (stop, restore, change, set_up):

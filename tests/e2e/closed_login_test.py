@@ -6,7 +6,7 @@ import pathlib
 import unittest
 
 from harness.case import WEB
-from harness.fleet import FAILED, WELL, Server, in_network, site
+from harness.fleet import FAILED, WELL, Server, site
 from harness.pages import command_of
 from harness.socket_client import ask
 from one_machine_test import OTHER, OneMachine
@@ -50,7 +50,7 @@ class ClosedLogin(OneMachine):
 
     def test_an_owner_can_leave_the_front_page_open(self) -> None:
         balancer = self.start()
-        with in_network(balancer.network):
+        with balancer.network.enter():
             service = Server("sso", "127.0.0.1", SERVICE_PORT)
             service.start()
         self.addCleanup(service.stop)

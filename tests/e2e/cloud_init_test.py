@@ -7,7 +7,7 @@ import shutil
 import textwrap
 import unittest
 
-from harness.installed import OURS, Machine
+from harness.installed import OURS, InstalledMachine
 from harness.process import ROOT
 from harness.s3_case import ENVIRONMENT
 from harness.s3_server import S3Server
@@ -28,26 +28,26 @@ esac
 
 
 class CloudInit(RepositoryCase):
-    def add_instance(self, address: str, store: S3Server) -> Machine:
+    def add_instance(self, address: str, store: S3Server) -> InstalledMachine:
         """With what `packages` installs. Keys in the environment stand for the instance's role."""
         machine = self.add_client(address)
         machine.environment = {**ENVIRONMENT, "AWS_ENDPOINT_URL_S3": store.url,
                                "AWS_EC2_METADATA_DISABLED": "true"}
-        shutil.copy("/usr/bin/curl", machine.root.file("/usr/bin"))
-        aws = machine.root.file("/usr/local/bin/aws")
+        shutil.copy("/usr/bin/curl", machine.file("/usr/bin"))
+        aws = machine.file("/usr/local/bin/aws")
         aws.unlink(missing_ok=True)
         aws.write_text(AWS)
         aws.chmod(0o755)
         return machine
 
-    def boot(self, machine: Machine, name: str, timeout: str = "30s") -> str:
+    def boot(self, machine: InstalledMachine, name: str, timeout: str = "30s") -> str:
         """Runs `runcmd`, which is the file's last key and has one entry. Returns the output."""
         text = pathlib.Path(ROOT, "examples", "cloud-init", name).read_text(encoding="utf-8")
         script = textwrap.dedent(text.split("\nruncmd:\n  - |\n")[1]).replace(PAGE_URL, self.url)
         script = script.replace("--allow-pending", f"--allow-pending --timeout {timeout}")
         output: str = machine.root.run(
             "env", *map("=".join, machine.environment.items()), "sh", "-c", script)
-        self.assertEqual(machine.root.file(KEYRING).read_text(), STORED_KEYRING)
+        self.assertEqual(machine.file(KEYRING).read_text(), STORED_KEYRING)
         self.assertEqual(machine.root.run("stat", "-c", "%U %a", KEYRING), "scrimplb 600\n")
         return output
 
@@ -124,7 +124,7 @@ class InstallCommand(SetupCase):
     def test_an_invitation_comes_with_the_command_that_installs_a_backend(self) -> None:
         balancer = self.set_up_balancer()
         self.assertNotIn("install", self.type(balancer, "scrimplb invite"))
-        release_url = balancer.root.file("/etc/scrimplb/release-url")
+        release_url = balancer.file("/etc/scrimplb/release-url")
         release_url.write_text("https://example.com/scrimp_lb\n")
         line = ("curl -fsSL https://example.com/scrimp_lb/install.sh | sh -s -- backend"
                 " --url https://example.com/scrimp_lb\n")

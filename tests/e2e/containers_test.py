@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from harness.container_case import ContainerCase, Host, set_up_network
 from harness.containers import KIND
 from harness.load import Load
+from harness.network import free_port
 from harness.node import SCRIMPLB
 from harness.pages import command_of
 from harness.process import Process
@@ -184,15 +185,18 @@ class Long(Hosts):
         self.wait_answered(SHOP, "new")
         return log.read_text(), [each.result().backend or each.result().status for each in held]
 
+    def free_port(self):
+        with self.one.machine.network.enter():
+            return free_port()
+
     def test_requests_wait_while_deploy_replaces_a_container_on_its_port(self):
-        port = self.one.machine.free_port()
+        port = self.free_port()
         output, responses = self.replace_during_deploy(port, port)
         self.assertEqual(responses, ["new", "new"])
         self.assertNotIn("warning", output)
 
     def test_deploy_warns_if_the_new_container_has_another_address(self):
-        machine = self.one.machine
-        output, responses = self.replace_during_deploy(machine.free_port(), machine.free_port())
+        output, responses = self.replace_during_deploy(self.free_port(), self.free_port())
         self.assertEqual(responses, [503, 503])
         self.assertIn("came back at another address", output)
 

@@ -11,7 +11,7 @@ import threading
 import unittest
 
 from harness.distribution import nginx_directives
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.nginx import Nginx
 from harness.pages import blocks_of, command_of
 from harness.setup_case import SetupCase
@@ -37,10 +37,10 @@ def accept_websockets(listener: socket.socket, accepted: list[socket.socket]) ->
 
 
 class DefaultsCase(SetupCase):
-    def start_shop(self) -> Machine:
+    def start_shop(self) -> InstalledMachine:
         """A balancer with one worker, as on a machine with one CPU."""
-        machine: Machine = self.add_bare_machine(BALANCER, packages=("scrimplb", "scrimplb-nginx"))
-        main = machine.root.file(MAIN)
+        machine = self.add_bare_machine(BALANCER, packages=("scrimplb", "scrimplb-nginx"))
+        main = machine.file(MAIN)
         main.write_text(main.read_text().replace("worker_processes auto;", "worker_processes 1;"))
         self.original = main.read_text()
         self.type(machine, "scrimplb setup balancer")
@@ -50,10 +50,10 @@ class DefaultsCase(SetupCase):
 
 
 class Connections(DefaultsCase):
-    def serve_chat(self, machine: Machine) -> None:
+    def serve_chat(self, machine: InstalledMachine) -> None:
         most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (min(most, 8192), most))
-        with inside(machine.name):
+        with machine.network.enter():
             listener = self.enterContext(socket.create_server(("127.0.0.1", 8081), backlog=1024))
         accepted: list[socket.socket] = []
         self.addCleanup(lambda: [each.close() for each in accepted])
@@ -77,7 +77,7 @@ class Connections(DefaultsCase):
                 opened.append(client)
         return opened
 
-    def wait_status(self, machine: Machine, words: str) -> None:
+    def wait_status(self, machine: InstalledMachine, words: str) -> None:
         self.wait_for(words, lambda: " ".join(
             machine.root.try_run("scrimplb", "status").stdout.split()))
 
@@ -89,12 +89,12 @@ class Connections(DefaultsCase):
         self.assertNotIn("worker_connections", self.type(machine, "scrimplb status"))
         self.assertNotIn("wrote", self.type(machine, "scrimplb setup balancer"))
         self.type(machine, command_of("nginx.md", "apt purge") + " --yes; nginx -t")
-        self.assertEqual(machine.root.file(MAIN).read_text(), self.original)
+        self.assertEqual(machine.file(MAIN).read_text(), self.original)
 
     def test_an_earlier_installation_is_told_the_fix_and_status_names_the_limit(self) -> None:
         machine = self.start_shop()
-        machine.root.file(MAIN).write_text(self.original)
-        machine.root.file(OURS).write_text("worker_shutdown_timeout 4h;\n")
+        machine.file(MAIN).write_text(self.original)
+        machine.file(OURS).write_text("worker_shutdown_timeout 4h;\n")
         self.assertIn("run: scrimplb setup balancer", machine.root.run(
             "/var/lib/dpkg/info/scrimplb-nginx.postinst", "configure", "0.1.0"))
         self.serve_chat(machine)
@@ -135,13 +135,13 @@ class Connections(DefaultsCase):
         self.assertEqual(
             {name for name in different if not name.endswith(("_temp_path", "_cpu_affinity"))},
             {"user", "daemon", "pid", "load_module", "include", "error_log", "access_log"})
-        self.assertIn("access-log", machine.root.file(CONFIGURATION).read_text())
+        self.assertIn("access-log", machine.file(CONFIGURATION).read_text())
         self.assertIn("access-log", private.settings())
 
     @staticmethod
-    def original_with_ours(machine: Machine) -> set[tuple[str, str]]:
+    def original_with_ours(machine: InstalledMachine) -> set[tuple[str, str]]:
         return {each for path in (MAIN, OURS)
-                for each in nginx_directives(machine.root.file(path).read_text())}
+                for each in nginx_directives(machine.file(path).read_text())}
 
 
 class LostBackend(SetupCase):
@@ -164,12 +164,12 @@ class LostBackend(SetupCase):
 
 
 class Streams(DefaultsCase):
-    def serve_game(self, machine: Machine, status: int = 0) -> str:
+    def serve_game(self, machine: InstalledMachine, status: int = 0) -> str:
         """The shop's application stands in for the game."""
         command = command_of("tcp-udp.md", "scrimplb serve game").replace("//25565", "//8080")
         return " ".join(self.type(machine, command, status).split())
 
-    def assert_all_is_served(self, machine: Machine) -> None:
+    def assert_all_is_served(self, machine: InstalledMachine) -> None:
         self.type(machine, "nginx -t")
         self.wait_for("the shop", lambda: self.curl(
             f"curl --silent http://{machine.address}:{GAME_PORT}/"))
@@ -179,7 +179,7 @@ class Streams(DefaultsCase):
         machine = self.start_shop()
         self.assertIn(f"allow TCP port {GAME_PORT} on {machine.name}", self.serve_game(machine))
         self.assert_all_is_served(machine)
-        with inside(machine.name):
+        with machine.network.enter():
             server = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
             server.bind(("127.0.0.1", 5353))
         self.assertIn("allow UDP port 53",
@@ -193,7 +193,7 @@ class Streams(DefaultsCase):
         self.type(machine, backup)
         machine.systemctl("stop", "scrimplb")
         new = self.add_machine("10.0.0.9", with_nginx=True)
-        shutil.copy(machine.root.file("/root/scrimplb.tgz"), new.root.file("/root"))
+        shutil.copy(machine.file("/root/scrimplb.tgz"), new.file("/root"))
         self.run_application(new, address="127.0.0.1")
         for command in restore:
             self.carry_out(command, new)
@@ -211,7 +211,7 @@ class Streams(DefaultsCase):
 
     def test_a_stream_block_of_the_operator_is_shared(self) -> None:
         machine = self.start_shop()
-        main = machine.root.file(MAIN)
+        main = machine.file(MAIN)
         main.write_text(main.read_text() + 'stream { server { listen 7000; return "mine"; } }\n')
         self.type(machine, "nginx -t")
         self.assertIn("run `scrimplb setup balancer`", self.serve_game(machine, status=1))

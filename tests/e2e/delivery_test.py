@@ -5,14 +5,13 @@ As soon as it ends, a visitor asks for the site that it was to change.
 """
 
 import concurrent.futures
-import contextlib
 import dataclasses
 import os
 import signal
 from collections.abc import Callable
 
 from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
-                           Balancer, FleetCase, Host, Json, in_network, site)
+                           Balancer, FleetCase, Host, Json, site)
 from harness.proxy import read
 from harness.released import RELEASE_0_2, RELEASES, released_program
 from harness.wait import holds_for, wait_until
@@ -43,9 +42,7 @@ class Change:
 
     def run(self, status: int) -> str:
         """In the network of its machine, where `serve` looks for the application."""
-        with contextlib.ExitStack() as stack:
-            if isinstance(self.host, Balancer):
-                stack.enter_context(in_network(self.host.network))
+        with self.host.network.enter():
             return self.host.must(*self.words, status=status)
 
 

@@ -7,7 +7,7 @@ import unittest
 from typing import Any
 
 from harness.https_case import HERE, ISSUED, HttpsCase
-from harness.installed import Machine
+from harness.installed import InstalledMachine
 from harness.knot import Knot
 from harness.site_case import BACKEND, BALANCER
 from harness.wait import wait_until
@@ -28,11 +28,11 @@ class Story(HttpsCase):
             "_acme-challenge.alias CNAME _acme-challenge.lab"]))
 
     def add_dns_balancer(self, proxy: str = "nginx", address: str = BALANCER,
-                         joins: Machine | None = None, zone: str = ZONE,
-                         is_public: bool = False) -> Machine:
+                         joins: InstalledMachine | None = None, zone: str = ZONE,
+                         is_public: bool = False) -> InstalledMachine:
         """`is_public`: it takes pebble for an authority in the Internet."""
         balancer = self.add_https_balancer(proxy, address, joins)
-        shutil.copy(self.knot.key_file, balancer.root.file(KEY))
+        shutil.copy(self.knot.key_file, balancer.file(KEY))
         balancer.root.run("chown", "scrimplb", KEY)
         balancer.root.run("chmod", "600", KEY)
 
@@ -59,7 +59,7 @@ class Story(HttpsCase):
                    f"{name} has {count} TXT values")
 
     @staticmethod
-    def status_of(machine: Machine) -> str:
+    def status_of(machine: InstalledMachine) -> str:
         return str(machine.root.try_run("scrimplb", "status").stdout)
 
     def two_balancers_order_a_wildcard_at_once(self, proxy: str) -> None:
@@ -115,7 +115,7 @@ class Long(Story):
 
     def test_a_provider_that_refuses_is_quoted_and_costs_no_certificate_by_http(self) -> None:
         balancer = self.add_dns_balancer()
-        key = balancer.root.file(KEY)
+        key = balancer.file(KEY)
         key.write_text(key.read_text().replace("scrimplb", "stranger"))
         words = f"the TXT record at {CHALLENGE} cannot be added: "
         self.assertRegex(self.type(balancer, SERVE, status=3), words + ".*(BADKEY|NOTAUTH)")

@@ -5,7 +5,7 @@ import unittest
 
 from harness import socket_client
 from harness.case import WEB
-from harness.fleet import FAILED, OFFICE, WELL, Server, in_network
+from harness.fleet import FAILED, OFFICE, WELL, Server
 from planning_test import OTHER, UNCONFIRMED, USER, Planning
 
 SOON = "--timeout=2s"
@@ -30,7 +30,7 @@ class DryRun(Planning):
     def test_a_target_that_does_not_work(self):
         lb, broken = self.lb, Server("broken", "0.0.0.0", 8081)
         broken.status = 500
-        with in_network(lb.network):
+        with lb.network.enter():
             broken.start()
         self.addCleanup(broken.stop)
         self.both(lb, "serve", WEB, "8080", status=WELL)
@@ -45,7 +45,7 @@ class DryRun(Planning):
 
     def test_a_site_that_the_balancer_cannot_serve(self):
         lb = self.lb
-        with in_network(lb.network):
+        with lb.network.enter():
             self.enterContext(socket.create_server(("0.0.0.0", 8443)))
         self.both(lb, "serve", OTHER, "8080", "--forward-auth", "missing/check", SOON)
         for flags in (["--force"], []):
@@ -96,7 +96,7 @@ class DryRun(Planning):
 
     def test_a_final_slash_that_opens_a_path(self):
         admin = Server("admin", "0.0.0.0", 8081)
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             admin.start()
         self.addCleanup(admin.stop)
         self.scrimplb(self.lb, "serve", WEB, "8080")

@@ -10,8 +10,9 @@ import tempfile
 import time
 import unittest
 
-from harness.booted import BootedMachine, debian_image
+from harness.booted import debian_image
 from harness.container_hosts import INTERNET, RELEASE_HOST, VPS, ComposeCase, set_up_internet
+from harness.machines.systemd import SystemdMachine
 from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
 from harness.process import ROOT, Process, run
 from harness.root import enter_namespace
@@ -91,11 +92,10 @@ class Docker(ComposeCase):
         cls.addClassCleanup(registry.stop)
 
     def boot(self, name, address):
-        host = BootedMachine(name, address, pathlib.Path(tempfile.mkdtemp(dir=self.disks)),
-                             self.image, megabytes=8000)
-        self.addCleanup(host.cut_power)
-        host.power_on()
-        host.wait_booted()
+        host = SystemdMachine(name, pathlib.Path(tempfile.mkdtemp(dir=self.disks)), address,
+                              self.image, megabytes=8000)
+        self.addCleanup(host.close)
+        host.boot()
         for path, text in SETTINGS.items():
             host.file(path).write_text(f"{text}\n")
         run("cp", "-a", self.folder / "clone", self.folder / "base.tar", self.folder / "web.pem",
@@ -151,8 +151,7 @@ class Docker(ComposeCase):
         except AssertionError:
             print(host.try_run("systemctl list-jobs; ps -ef --forest").stdout, host.diagnosis())
             raise
-        host.power_on()
-        host.wait_booted()
+        host.boot()
 
     def versions(self, host):
         return self.type(

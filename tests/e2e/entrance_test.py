@@ -10,11 +10,10 @@ import unittest
 from harness.case import WEB
 from harness.client import Client, Response
 from harness.fleet import (DEGRADED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer, FleetCase,
-                           Visitors, in_network)
+                           Visitors)
 from harness.knot import Knot
-from harness.machine import run
 from harness.pages import files_of, section_of
-from harness.process import Process
+from harness.process import Process, run
 from harness.proxy import read
 from harness.size import slow
 from harness.wait import wait_until
@@ -24,12 +23,8 @@ TTL = 2
 FLOATING = "10.0.0.100"
 
 
-def plug(balancer: Balancer, state: str) -> None:
-    run("ip", "link", "set", balancer.name, state)
-
-
 def cut_off(balancer: Balancer, address: str) -> None:
-    with in_network(balancer.network):
+    with balancer.network.enter():
         run("nft", "add table ip cut; add chain ip cut in { type filter hook input priority 0; }; "
             f"add rule ip cut in ip saddr {address} drop")
 
@@ -87,12 +82,12 @@ class Records(EntranceCase):
         first, second = self.two()
         first.wait_status(WELL, f"{NAME}: {first.address} (lb1) answers, {second.address} (lb2) a")
         with self.visitors() as visitors:
-            plug(second, "down")
+            second.network.unplug()
             gone = self.wait_records(first.address)
             wait_until(lambda: visitors.results[-60:] == [200] * 60, PATIENCE, "all are served")
         self.assertNotEqual(visitors.failed, [])
         with self.visitors() as visitors:
-            plug(second, "up")
+            second.network.plug_in()
             back = self.wait_records(first.address, second.address)
             print(f"\nthe record was gone after {gone:.1f} s, and back after {back:.1f} s")
             self.wait_together()
@@ -102,7 +97,7 @@ class Records(EntranceCase):
             self.wait_together()
             self.assertEqual(second.node.log_lines(f"{NAME}: removed"), [])
             self.assertEqual(second.node.stop(PATIENCE), 0)
-            plug(second, "down")
+            second.network.unplug()
             done = len(visitors.results)
             wait_until(lambda: len(visitors.results) > done + 40, PATIENCE, "more visitors")
         print(f"return, restart and stop: {len(visitors.failed)} of {len(visitors.results)} failed")
@@ -132,7 +127,7 @@ class Records(EntranceCase):
         with self.visitors():
             self.wait_records(first.address)
         second.wait_status(DEGRADED, "not point to this balancer, because it reaches no backend")
-        with in_network(second.network):
+        with second.network.enter():
             run("nft", "delete table ip cut")
         self.wait_records(first.address, second.address)
 
@@ -144,7 +139,7 @@ class Records(EntranceCase):
         self.wait_records(balancer.address, "10.0.0.99")
         balancer.wait_status(DEGRADED, f"{NAME} also points to 10.0.0.99", "has a TTL of 300 s")
         self.assertLessEqual({"failover-address-dead", "failover-limited"}, balancer.node.codes())
-        with in_network(balancer.network):
+        with balancer.network.enter():
             run("ip", "addr", "add", "10.0.0.50/24", "dev", "eth0")
         balancer.settings["public-dns"]["address"] = "10.0.0.50"
         balancer.node.kill()
@@ -176,7 +171,7 @@ class Floating(EntranceCase):
 
     @staticmethod
     def has_address(balancer: Balancer) -> bool:
-        with in_network(balancer.network):
+        with balancer.network.enter():
             return FLOATING in read("/proc/thread-self/net/fib_trie")
 
     def moved_by_command(self, name: str) -> Balancer:
@@ -193,7 +188,7 @@ class Floating(EntranceCase):
         made = self.balancer(name, floating_address={"address": FLOATING,
                                                      "command": ["sh", script]},
                              capabilities=("CAP_NET_ADMIN", "CAP_SYS_ADMIN", "CAP_SYS_PTRACE"))
-        os.symlink(f"/proc/{os.getpid()}/fd/{made.network}", f"{self.directory}/{name}.network")
+        os.symlink(made.network.path, f"{self.directory}/{name}.network")
         return made
 
     @slow
@@ -211,7 +206,7 @@ class Floating(EntranceCase):
         first.start()
         first.wait_status(WELL, f"floating-address: {FLOATING} (lb2) answers")
         began = time.monotonic()
-        plug(second, "down")
+        second.network.unplug()
         self.holder([first])
         print(f"the address was taken after {time.monotonic() - began:.1f} s")
         self.assertEqual(len(first.node.log_lines("has taken the floating address")), 2)
@@ -239,7 +234,7 @@ class Floating(EntranceCase):
         for each in balancers:
             file = self.write(f"{each.name}.conf",
                               recipe.replace("/run/scrimplb/admin.sock", each.node.admin_socket))
-            with in_network(each.network):
+            with each.network.enter():
                 self.addCleanup(Process(
                     ["/usr/sbin/keepalived", "-nlP", "-f", file, "-p", f"{file}.pid",
                      "-r", f"{file}.vrrp"], f"{file}.log").stop)
@@ -251,7 +246,7 @@ class Floating(EntranceCase):
         holder.wait_status(WELL)
         self.assertIs(self.holder(balancers), other)
         began = time.monotonic()
-        plug(other, "down")
+        other.network.unplug()
         self.holder([holder])
         print(f"\nkeepalived moved the address after {time.monotonic() - began:.1f} s")
 

@@ -7,7 +7,7 @@ import shutil
 import socket
 import unittest
 
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.node import SCRIMPLB
 from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
 from harness.root import run
@@ -30,8 +30,8 @@ OLD_LIBRARY_FUNCTIONS = set("""
 class Guide(SetupCase):
     networks = ("10.0.0", "192.168.1", "203.0.113")
 
-    def start_shop(self) -> Machine:
-        machine: Machine = self.add_machine(BALANCER, with_nginx=True)
+    def start_shop(self) -> InstalledMachine:
+        machine: InstalledMachine = self.add_machine(BALANCER, with_nginx=True)
         self.run_application(machine, address="127.0.0.1")
         said = [self.type(machine, command)
                 for command in commands_of("guide.md", "Use a single machine")]
@@ -40,7 +40,7 @@ class Guide(SetupCase):
 
     def test_changes_keep_comments_and_are_put_back_if_they_fail(self) -> None:
         machine = self.start_shop()
-        file = machine.root.file(CONFIGURATION)
+        file = machine.file(CONFIGURATION)
         file.write_text("// Mine.\n" + file.read_text(), encoding="utf-16", newline="\r\n")
         for command in commands_of("guide.md", "Change an option"):
             self.type(machine, f"echo sesame | {command}")
@@ -54,7 +54,7 @@ class Guide(SetupCase):
         self.is_refused(machine, "scrimplb set notfy x", "did you mean 'notify'", status=2)
         self.is_refused(machine, "scrimplb set trusted-proxies cloud", "trusted-proxies", "cloud")
         self.is_refused(machine, "scrimplb set access-log /srv/requests.log", "below /var/log")
-        with inside(machine.name), socket.create_server(("", 8000)):
+        with machine.network.enter(), socket.create_server(("", 8000)):
             self.assertIn("restored", self.type(machine, "scrimplb set http-port 8000", status=1))
         self.assertEqual(file.read_text(), before)
         self.assertIn("the shop", self.visit())
@@ -81,11 +81,11 @@ class Guide(SetupCase):
         for command in commands_of("troubleshooting.md", "Look at the logs"):
             self.wait_for("/cart (connect() failed (111: Connection refused)",
                           lambda: machine.root.run("sh", "-c", command), 30)
-        log = machine.root.file(REQUEST_LOG)
+        log = machine.file(REQUEST_LOG)
         lines = log.read_bytes()
         log.write_bytes(lines * ((40 << 20) // len(lines)))
         self.wait_for("True", lambda: str(log.stat().st_size < 1 << 20))
-        self.assertLessEqual(machine.root.file(f"{REQUEST_LOG}.1").stat().st_size, 32 << 20)
+        self.assertLessEqual(machine.file(f"{REQUEST_LOG}.1").stat().st_size, 32 << 20)
         self.assertIn("/cart", self.type(machine, f"scrimplb logs {DOMAIN}"))
         self.type(machine, command_of("requests.md", "scrimplb unset access-log"))
         self.is_refused(machine, f"scrimplb logs {DOMAIN}", f"set access-log {REQUEST_LOG}")
@@ -99,7 +99,7 @@ class Guide(SetupCase):
         self.type(machine, f"chmod 755 /srv/www; {of_folder}")
         self.assertRegex(self.visit(site="www.example.com/a.css --include"), r"(?s)text/css.*a {}")
         self.is_refused(machine, of_socket, "there is no socket")
-        machine.root.file("/etc/nginx/conf.d/app.conf").write_text(
+        machine.file("/etc/nginx/conf.d/app.conf").write_text(
             'server { listen unix:/run/app/http.sock; return 200 "the socket"; }')
         self.type(machine, "mkdir /run/app; nginx -s reload")
         self.wait_for("answers 200", lambda: machine.root.run("sh", "-c", of_socket))
@@ -110,8 +110,8 @@ class Guide(SetupCase):
         live = "/etc/letsencrypt/live/wiki"
         self.type(machine, f"mkdir -p {live}; chmod 700 {live}/..")
         for name, text in zip(("fullchain.pem", "privkey.pem"), self.certificate):
-            machine.root.file(f"{live}/{name}").write_text(text)
-        file = machine.root.file("/etc/nginx/sites-enabled/wiki")
+            machine.file(f"{live}/{name}").write_text(text)
+        file = machine.file("/etc/nginx/sites-enabled/wiki")
         file.write_text(f"""server {{ listen 443 ssl; server_name {DOMAIN};
             return 200 "the old way";
             ssl_certificate {live}/fullchain.pem; ssl_certificate_key {live}/privkey.pem; }}""")
@@ -132,20 +132,20 @@ class Guide(SetupCase):
         self.carry_out(invite, balancer)
         self.carry_out(serve, balancer)
         (move,) = commands_of("install.md", "Change a balancer's address")
-        before = balancer.root.file(CONFIGURATION).read_text()
+        before = balancer.file(CONFIGURATION).read_text()
         self.is_refused(balancer, move.removesuffix(" --force"), backend.name,
                         "nothing was changed")
-        self.assertEqual(balancer.root.file(CONFIGURATION).read_text(), before)
+        self.assertEqual(balancer.file(CONFIGURATION).read_text(), before)
         self.assertIn("a new invitation", self.type(balancer, move))
         self.carry_out(invite, balancer)
-        self.assertNotIn(BALANCER, backend.root.file(CONFIGURATION).read_text())
+        self.assertNotIn(BALANCER, backend.file(CONFIGURATION).read_text())
         self.assertIn("answers 200", self.carry_out(serve, balancer))
 
     def test_a_backup_has_the_sites_and_a_purge_leaves_nothing(self) -> None:
         old, new = self.start_shop(), self.add_machine("10.0.0.9", with_nginx=True)
         (backup,), restore = blocks_of("upgrading.md", "Backup and restore")
         self.type(old, backup)
-        shutil.copy(old.root.file("/root/scrimplb.tgz"), new.root.file("/root"))
+        shutil.copy(old.file("/root/scrimplb.tgz"), new.file("/root"))
         remove, purge, reload = commands_of("upgrading.md", "Uninstall")
         self.type(old, remove)
         old.systemctl("stop", "scrimplb")
@@ -157,7 +157,7 @@ class Guide(SetupCase):
 
     def test_a_backend_behind_nat_is_told_so(self) -> None:
         balancer, backend = self.set_up_balancer(), self.add_machine(BACKEND)
-        with inside(balancer.name):
+        with balancer.network.enter():
             run("nft", "table ip router { chain input { type nat hook input priority 100;"
                        f" ip saddr {BACKEND} snat to 10.0.0.1; }}; }}")
         before = backend.root.changes()
@@ -193,18 +193,18 @@ class OtherSystems(SetupCase):
         self.assertIn("curl_easy_perform", called)
         self.assertEqual(called - OLD_LIBRARY_FUNCTIONS, set())
 
-    def serves_from_the_rpms(self, main_block: str, example_name: str) -> Machine:
+    def serves_from_the_rpms(self, main_block: str, example_name: str) -> InstalledMachine:
         """With Debian's nginx, and its files laid out as on that system."""
         machine = self.add_bare_machine(BALANCER)
         self.type(machine, "cd /etc/nginx; rm -r sites-* modules-* /usr/share/nginx/modules;"
                            "mkdir /usr/share/nginx/modules; useradd --system nginx")
-        machine.root.file("/etc/nginx/nginx.conf").write_text(f"""user nginx; pid /run/nginx.pid;
+        machine.file("/etc/nginx/nginx.conf").write_text(f"""user nginx; pid /run/nginx.pid;
             error_log /var/log/nginx/error.log notice; {main_block}
             events {{ worker_connections 1024; }}
             http {{ include /etc/nginx/conf.d/*.conf;
                     server {{ listen 80; server_name {example_name}; }} }}""")
         for package in self.built.glob("*.rpm"):
-            shutil.copy(package, machine.root.file("/srv"))
+            shutil.copy(package, machine.file("/srv"))
         machine.root.run("sh", "-c", "rpm --install --nodeps /srv/*.rpm")
         self.run_application(machine)
         self.type(machine, f"scrimplb setup balancer; {SERVE}")
@@ -217,7 +217,7 @@ class OtherSystems(SetupCase):
 
     def test_fedoras_nginx(self) -> None:
         machine = self.serves_from_the_rpms("include /usr/share/nginx/modules/*.conf;", "_")
-        self.assertNotIn("Added by", machine.root.file("/etc/nginx/nginx.conf").read_text())
+        self.assertNotIn("Added by", machine.file("/etc/nginx/nginx.conf").read_text())
 
     def test_the_nginx_of_nginx_org(self) -> None:
         self.serves_from_the_rpms("", "localhost")

@@ -10,8 +10,7 @@ import subprocess
 import unittest
 
 from harness.case import WEB, ClusterCase
-from harness.fleet import (DEGRADED, FAILED, PATIENCE, WELL, Balancer, FleetCase, Host, in_network,
-                           site)
+from harness.fleet import DEGRADED, FAILED, PATIENCE, WELL, Balancer, FleetCase, Host, site
 from harness.node import SCRIMPLB, scrimplb
 from harness.process import Process
 from harness.proxy import read
@@ -215,20 +214,20 @@ class FullStateDirectory(FleetCase):
         self.write("state-lb1/tunnel.json",
                    {"version": 1, "peers": [{"key": peer, "name": "home1", "version": 1}]})
         log = os.path.join(self.directory, "tunnel.log")
-        with in_network(balancer.network):
+        with balancer.network.enter():
             self.addCleanup(self.stop_tunnel, balancer, Process([f"{SCRIMPLB}-tunnel"], log))
         wait_until(lambda: "is up" in read(log), PATIENCE, "the tunnel is up")
         return peer
 
     def stop_tunnel(self, balancer: Balancer, helper: Process) -> None:
         helper.kill()
-        with in_network(balancer.network):  # Deleting the interface ends wireguard-go.
+        with balancer.network.enter():  # Deleting the interface ends wireguard-go.
             subprocess.run(["ip", "link", "delete", "scrimplb0"], check=False)
 
     @unittest.skipUnless(shutil.which("wg") and shutil.which("nft"), "needs wg and nft")
     def test_revoke_can_be_repeated_and_survives_a_restart(self) -> None:
         def peers() -> str:
-            with in_network(balancer.network):
+            with balancer.network.enter():
                 return wg("show", "scrimplb0", "peers")
 
         balancer = self.balancer()

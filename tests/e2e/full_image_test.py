@@ -53,8 +53,8 @@ def connect(case, name="shop"):
 
 
 def serve_on_localhost(case, host):
-    server = Process([*host.machine.enter_network, "busybox", "httpd", "-f", "-p", "127.0.0.1:8080",
-                      "-h", host.folder], host.folder / "httpd.log")
+    server = Process(host.machine.network.command("busybox", "httpd", "-f", "-p", "127.0.0.1:8080",
+                                                  "-h", host.folder), host.folder / "httpd.log")
     (host.folder / "index.html").write_text("hello")
     case.addCleanup(server.kill)
 
@@ -122,10 +122,10 @@ class Short(ComposeCase):
         vps.run("scrimplb unset shop.example.com cache-lifetime")
 
     def check_lockout(self, vps):
-        server = Process([*vps.machine.enter_network, sys.executable, "-c", WEBSOCKET_SERVER],
+        server = Process(vps.machine.network.command(sys.executable, "-c", WEBSOCKET_SERVER),
                          vps.folder / "websocket.log")
         self.addCleanup(server.kill)
-        vps.wait(lambda: ":8090" in run(*vps.machine.enter_network, "ss", "-ltn"), "it listens")
+        vps.wait(lambda: ":8090" in vps.machine.network.run("ss", "-ltn"), "it listens")
         vps.run("scrimplb serve shop.example.com/socket 8090")
         with connect(self) as websocket:
             websocket.sendall("GET /socket HTTP/1.1\r\nHost: shop.example.com\r\n"
@@ -137,12 +137,12 @@ class Short(ComposeCase):
         vps.run("scrimplb unserve shop.example.com/socket --drop-guards")
 
     def check_dashboard(self, vps):
-        self.assertNotIn(":9990", run(*vps.machine.enter_network, "ss", "-ltn"))
+        self.assertNotIn(":9990", vps.machine.network.run("ss", "-ltn"))
         for topic in ("dashboard", "backup", "restore", "upgrade", "uninstall", "restart"):
             self.assertIn("docker compose", vps.try_run(f"scrimplb {topic}").stdout)
         _, token = map(vps.compose, commands_of("docker.md", "Open the dashboard"))
-        run(*vps.machine.enter_network, "curl", "--fail", "--noproxy", "*",
-            "--oauth2-bearer", token, "http://127.0.0.1:9990/v1/status")
+        vps.machine.network.run("curl", "--fail", "--noproxy", "*",
+                                "--oauth2-bearer", token, "http://127.0.0.1:9990/v1/status")
 
     def check_first_guesses(self, vps):
         for target, advice in (("web:80", "[scrimplb.domains=new.example.com, scrimplb.port=80]"),
@@ -220,7 +220,7 @@ class Long(ComposeCase):
         vps.run(f"{serve} --deny {gateway}")
         self.wait_served(vps, "lan")
         # Both engines relay the connections to the host's localhost.
-        self.assertEqual(self.visit("lan", "127.0.0.1", vps.machine.enter_network), 403)
+        self.assertEqual(self.visit("lan", "127.0.0.1", vps.machine.network.command()), 403)
         self.assertIn(f"must not include {gateway}",
                       vps.try_run("scrimplb set trusted-proxies 10.0.0.0/8 172.16.0.0/12").stdout)
         # An empty record is what a start in the host's network leaves.

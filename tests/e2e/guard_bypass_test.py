@@ -9,8 +9,7 @@ import unittest
 
 from harness import login
 from harness.case import WEB
-from harness.fleet import (DEGRADED, ENGINE, OFFICE, PATIENCE, VISITOR, WELL, Balancer, in_network,
-                           site)
+from harness.fleet import DEGRADED, ENGINE, OFFICE, PATIENCE, VISITOR, WELL, Balancer, site
 from harness.proxy import make_certificate, read
 from harness.secret_server import SECRET, serve_on_port
 from harness.wait import wait_until
@@ -21,12 +20,12 @@ USER = "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
 
 class Bypasses(OneMachine):
     def serve(self, balancer: Balancer, domain: str, *options: str) -> None:
-        with in_network(balancer.network):
+        with balancer.network.enter():
             port = serve_on_port(self)
         self.type(balancer, "serve", domain, port, *options)
 
     def serve_login(self, balancer: Balancer) -> None:
-        with in_network(balancer.network):
+        with balancer.network.enter():
             service = login.Login("127.0.0.1")
         self.addCleanup(service.close)
         self.type(balancer, "serve", OTHER, str(service.server_port), "--name", "sso")

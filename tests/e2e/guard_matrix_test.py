@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 
 from harness import login
 from harness.client import Client, Response
-from harness.fleet import ENGINE, FAILED, HTTPS_PORT, OFFICE, VISITOR, WELL, in_network
+from harness.fleet import ENGINE, FAILED, HTTPS_PORT, OFFICE, VISITOR, WELL
 from harness.process import ROOT
 from harness.proxy import make_certificate, read
 from harness.secret_server import SECRET, serve_on_port, serve_on_socket
@@ -89,7 +89,7 @@ class Row:
         self.lb = case.start(key, seeds=f"seeds-{key}.json", reload_interval="10ms")
 
     def port(self) -> str:
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             return serve_on_port(self.case)
 
     def folder(self, domain: str, *more_secrets: str) -> str:
@@ -232,7 +232,7 @@ class GuardMatrix(OneMachine):
                   "rate-limit": Guard("1/m", (429,))}
         self.assertCountEqual(guard_keys(), guards, "each guard needs a sample")
         rows = {key: Row(self, key, guard) for key, guard in guards.items()}
-        with in_network(rows["forward-auth"].lb.network):
+        with rows["forward-auth"].lb.network.enter():
             service = login.Login("127.0.0.1")
         self.addCleanup(service.close)
         self.type(rows["forward-auth"].lb, "serve", OTHER, str(service.server_port),

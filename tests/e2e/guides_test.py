@@ -57,7 +57,7 @@ class Commands(SiteCase):
         with tarfile.open(archive) as files:
             text = "".join(files.extractfile(each).read().decode()
                            for each in files if each.isfile())
-        key, = json.loads(balancer.root.file(KEYRING).read_text())
+        key, = json.loads(balancer.file(KEYRING).read_text())
         self.assertIn(DOMAIN, text)
         self.assertNotIn(key, text)
 

@@ -31,7 +31,7 @@ class HealthPage(SiteCase):
 
     def test_a_unit_drains_its_application_and_a_killed_node_takes_nothing_along(self):
         unit, = files_of(section_of("health.md", "Drain"), "ini")
-        drop_in = self.one.root.file("/etc/systemd/system/shop.service.d/drain.conf")
+        drop_in = self.one.file("/etc/systemd/system/shop.service.d/drain.conf")
         drop_in.parent.mkdir(parents=True)
         drop_in.write_text(unit)
         self.one.install("shop", "the new shop")

@@ -12,7 +12,7 @@ import threading
 import unittest
 
 from harness.https_case import HERE, ISSUED, HttpsCase
-from harness.installed import Machine
+from harness.installed import InstalledMachine
 from harness.knot import Knot
 from harness.process import run
 from harness.site_case import BALANCER
@@ -68,10 +68,10 @@ class Story(HttpsCase):
             threading.Thread(target=server.serve_forever, daemon=True).start()
             self.addCleanup(server.shutdown)
 
-    def wait_status(self, balancer: Machine, words: str) -> None:
+    def wait_status(self, balancer: InstalledMachine, words: str) -> None:
         self.wait_for(words, lambda: balancer.root.try_run("scrimplb", "status").stdout)
 
-    def begin_renewal(self, balancer: Machine, *sites: str) -> dict[str, bytes | None]:
+    def begin_renewal(self, balancer: InstalledMachine, *sites: str) -> dict[str, bytes | None]:
         """Returns the present certificates."""
         before = {site: certificate_of(site) for site in sites}
         self.front.due.update(self.renewal_id(balancer, site) for site in sites)
@@ -82,9 +82,9 @@ class Story(HttpsCase):
         wait_until(lambda: all(certificate_of(site) != old for site, old in before.items()), 120,
                    "all are renewed", every=0.2)
 
-    def behind_a_cdn_and_named_like_its_site(self, balancer: Machine) -> None:
+    def behind_a_cdn_and_named_like_its_site(self, balancer: InstalledMachine) -> None:
         self.start_cdn()
-        balancer.root.file("/etc/hosts").write_text(f"10.0.0.77 {NAMED}\n")
+        balancer.file("/etc/hosts").write_text(f"10.0.0.77 {NAMED}\n")
         self.front.lags = True
         self.assertIn(ISSUED, self.type(
             balancer, f"scrimplb serve {CDN} 8080 --allow 192.0.2.0/24,{BALANCER},127.0.0.0/8"))
@@ -97,8 +97,8 @@ class Story(HttpsCase):
         self.assertEqual(len(self.front.orders), 4)
         self.front.lags = False
 
-    def with_a_firewall_that_opens_late(self, balancer: Machine) -> None:
-        nft = ("ip", "netns", "exec", balancer.name, "nft")
+    def with_a_firewall_that_opens_late(self, balancer: InstalledMachine) -> None:
+        nft = balancer.network.command("nft")
         close = ("table ip closed { chain input { type filter hook input priority 0; "
                  "iifname eth0 tcp dport 80 reject with tcp reset; }; }")
         serve = f"scrimplb serve {CLOSED} 8080"
@@ -113,9 +113,9 @@ class Story(HttpsCase):
         self.type(balancer, serve)
         self.wait_renewed(before)
 
-    def show_two_values(self, balancer: Machine) -> None:
+    def show_two_values(self, balancer: InstalledMachine) -> None:
         """As name servers that are late, of a provider with one value."""
-        calls = balancer.root.file(CALLS)
+        calls = balancer.file(CALLS)
 
         def writes() -> list[dict[str, str]]:
             lines = calls.read_text().split("\n")[:-1]
@@ -138,7 +138,7 @@ class Story(HttpsCase):
         self.assertEqual([each["action"] for each in writes()], ["add", "remove"] * 2)
         calls.write_text("")
 
-    def with_slow_name_servers_and_one_value(self, balancer: Machine) -> None:
+    def with_slow_name_servers_and_one_value(self, balancer: InstalledMachine) -> None:
         self.front.orders.clear()
         self.assertIn(f"0 of 1 name servers show {CHALLENGE}",
                       self.type(balancer, f"scrimplb serve '*.{DUCK}' 8080 --timeout 2m"))
@@ -193,7 +193,7 @@ class Binding(Story):
 
         self.assertIn("take one of default", serve_with({"profile": "long"}, 3))
         self.assertIn("set eab-key-id and eab-key-file", serve_with({"profile": "default"}, 3))
-        balancer.root.file("/etc/eab").write_bytes(f"{self.KEY}\r\n".encode("utf-16"))
+        balancer.file("/etc/eab").write_bytes(f"{self.KEY}\r\n".encode("utf-16"))
         self.assertIn(ISSUED, serve_with({"eab-key-id": "kid-1", "eab-key-file": "/etc/eab"}, 0))
         self.assertEqual([each["profile"] for each in self.front.orders], ["default"])
 

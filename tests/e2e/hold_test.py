@@ -22,7 +22,8 @@ from harness.case import WEB
 from harness.client import Client, Response
 from harness.deployment_load import SteadyLoad
 from harness.fleet import (APPLICATION_PORT, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR,
-                           WELL, Balancer, Command, FleetCase, Host, Json, in_network, site)
+                           WELL, Balancer, Command, FleetCase, Host, Json, site)
+from harness.machines.network import Network
 from harness.process import Process
 from harness.proxy import make_certificate, read
 from harness.released import RELEASES, released_program
@@ -73,7 +74,7 @@ class Echo:
     """Responds with its version, which each start increments, and with the request's method, path,
     body size and user. stop() cuts all connections."""
 
-    def __init__(self, network: int, address: str | tuple[str, int]) -> None:
+    def __init__(self, network: Network, address: str | tuple[str, int]) -> None:
         self.version = 0
         self.connections: list[socket.socket] = []
         self.is_busy, self.may_finish = threading.Event(), threading.Event()
@@ -91,7 +92,7 @@ class Echo:
                 pass  # Proxies and health checks close connections at any time.
 
         self.version += 1
-        with in_network(self._network):
+        with self._network.enter():
             self._server = Server(self._address, _EchoHandler)  # type: ignore[arg-type]
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
 
@@ -330,7 +331,7 @@ class Long(HoldCase):
                                           strip_prefix=True)
 
         def start_service() -> login.Login:
-            with in_network(balancer.network):
+            with balancer.network.enter():
                 service = login.Login("127.0.0.1", 9091)
             self.addCleanup(service.close)
             return service
@@ -439,8 +440,8 @@ class Measurement(HoldCase):
     @unittest.skipUnless(ENGINE == "caddy", "this test is about Caddy")
     def test_twenty_restarts_behind_plain_caddy(self) -> None:
         chain, key = make_certificate(self.directory)
-        network = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-        self.addCleanup(os.close, network)
+        network = Network()
+        self.addCleanup(network.close)
         echo = Echo(network, ("127.0.0.1", APPLICATION_PORT))
         self.addCleanup(echo.stop)
         echo.start()

@@ -15,9 +15,8 @@ from harness.application import Application
 from harness.fleet import DEGRADED, FAILED, Json
 from harness.homes import VPS
 from harness.https_case import SERVE, HttpsCase
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.problems import wait_codes, wait_only
-from harness.root import run
 from harness.site_case import BALANCER
 from harness.wait import wait_until
 from tunnel_setup_test import PHOTOS, TunnelCase
@@ -28,11 +27,11 @@ INTERNALS = re.compile(r"10\.71\.\d+\.\d+:\d+|port 9999|\b[0-9a-f]{16}")
 """A forwarded port in the tunnel, the gossip port, or the hash of a configuration."""
 
 
-def status_of(machine: Machine) -> Callable[[], Json]:
+def status_of(machine: InstalledMachine) -> Callable[[], Json]:
     return lambda: json.loads(machine.root.try_run("scrimplb", "status", "--format", "json").stdout)
 
 
-def status_without_dns(machine: Machine) -> Callable[[], Json]:
+def status_without_dns(machine: InstalledMachine) -> Callable[[], Json]:
     """Leaves out the missing DNS records: the tests of the tunnel have no name server."""
     def status() -> Json:
         problems = status_of(machine)()["problems"]
@@ -52,7 +51,7 @@ class Homes(TunnelCase):
             wait_codes(status_without_dns(machine), seconds=SECONDS)
         self.wait_for("the photos", partial(self.visit, VPS, PHOTOS))
 
-    def wait_problem(self, machine: Machine, code: str, fix: str = "") -> Json:
+    def wait_problem(self, machine: InstalledMachine, code: str, fix: str = "") -> Json:
         """Also checks that internals appear only in the details that `status` prints last."""
         problem = wait_only(status_without_dns(machine), code, fix, SECONDS)
         for verb in ("status", f"explain {PHOTOS}"):
@@ -63,12 +62,12 @@ class Homes(TunnelCase):
     def test_the_line_of_the_home_is_down(self) -> None:
         """To the balancer, this looks the same as a home server without power."""
         self.type(self.home, "scrimplb serve wiki.example.com 2283")
-        run("ip", "-n", self.router.name, "link", "set", "eth0", "down")
+        self.router.network.run("ip", "link", "set", "eth0", "down")
         self.wait_problem(self.home, "no-balancer", "internet connection")
         self.assertIn("0 of 2 sites up", self.type(self.home, "scrimplb status", DEGRADED))
         offline = self.wait_problem(self.vps, "machine-offline", "switched on")
         self.assertEqual(offline["subject"], self.home.name)
-        run("ip", "-n", self.router.name, "link", "set", "eth0", "up")
+        self.router.network.run("ip", "link", "set", "eth0", "up")
         self.wait_well()
 
     def test_the_home_is_shut_down(self) -> None:
@@ -94,18 +93,18 @@ class Homes(TunnelCase):
         self.wait_well()
 
     def test_a_device_in_the_lan_without_ip_forwarding(self) -> None:
-        with inside(self.router.name):
+        with self.router.network.enter():
             self.addCleanup(Application("the router", "10.0.0.1", self.folder, 5000).stop)
-        run("ip", "netns", "exec", self.home.name, "sysctl", "net.ipv4.ip_forward=0")
+        self.home.network.run("sysctl", "net.ipv4.ip_forward=0")
         output = self.type(self.home, "scrimplb serve nas.example.com 10.0.0.1:5000", FAILED)
         self.assertIn("IP forwarding is off", output)
         self.assertNotIn("firewall", output)
         self.wait_problem(self.home, "ip-forwarding-off", "net.ipv4.ip_forward=1")
-        run("ip", "netns", "exec", self.home.name, "sysctl", "net.ipv4.ip_forward=1")
+        self.home.network.run("sysctl", "net.ipv4.ip_forward=1")
         self.wait_well()
 
     def test_a_udp_port_is_in_use_on_the_balancer(self) -> None:
-        with inside(self.vps.name):
+        with self.vps.network.enter():
             self.enterContext(socket.socket(type=socket.SOCK_DGRAM)).bind(("0.0.0.0", 5353))
         output = self.type(self.home, "scrimplb serve udp://dns.example.com:5353 5354", FAILED)
         self.assertIn(f"UDP port 5353 is already in use on {self.vps.name}", output)
@@ -115,7 +114,7 @@ class Homes(TunnelCase):
         self.type(self.home, "scrimplb unserve dns.example.com")
         self.wait_well()
 
-    def add_second_balancer(self) -> Machine:
+    def add_second_balancer(self) -> InstalledMachine:
         far = self.add_machine("203.0.113.7", with_nginx=True)
         self.type(far, f"scrimplb setup balancer --join {self.invite(self.vps)}")
         self.wait_for("the photos", partial(self.visit, far.address, PHOTOS))
@@ -147,7 +146,7 @@ class Homes(TunnelCase):
 
     def test_a_home_that_has_lost_the_state_of_its_tunnel(self) -> None:
         self.home.systemctl("stop", "scrimplb")
-        self.home.root.file("/var/lib/scrimplb/tunnel.json").unlink()
+        self.home.file("/var/lib/scrimplb/tunnel.json").unlink()
         self.home.systemctl("start", "scrimplb")
         self.wait_problem(self.home, "tunnel-not-joined", "`scrimplb setup backend`")
         self.type(self.home, f"scrimplb setup backend {self.invite(self.vps)}")

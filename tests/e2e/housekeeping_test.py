@@ -51,8 +51,7 @@ class Housekeeping(BootedCase):
         self.machine.run(f"systemctl disable scrimplb; systemctl restart {ENGINE}")
         self.assertEqual(self.visit(BLOG), "200", "a restart of the proxy withdraws nothing")
         self.machine.cut_power()
-        self.machine.power_on()
-        self.machine.wait_booted()
+        self.machine.boot()
         self.wait_status(HOME.domain, "200")
         self.assertEqual([self.visit(BLOG), self.visit(BLOG, TCP_PORT)], ["503", "000"])
         # The kernel has not really restarted, so the file must be made older than its boot.

@@ -6,7 +6,7 @@ import unittest
 from datetime import datetime
 
 from harness.https_case import HERE, ISSUED, SERVE, SITE, HttpsCase
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.load import Load
 from harness.network import PrivateNetwork
 from harness.pages import command_of
@@ -19,7 +19,7 @@ class Story(HttpsCase):
         balancer = self.add_https_balancer(proxy, **{"certificate-directory": "/etc/own"})
         balancer.root.run("mkdir", "-m", "700", "/etc/own")
         if proxy == "caddy":
-            with inside(balancer.name):
+            with balancer.network.enter():
                 PrivateNetwork.hand_connections_on()
         self.point(BALANCER)
         began = time.monotonic()
@@ -44,9 +44,9 @@ class Story(HttpsCase):
         self.assertEqual([each.get("replaces") for each in self.front.orders], [None, first])
 
         chain, key = self.own_authority.sign(SITE, days=6)
-        balancer.root.file("/etc/own/shop.pem").write_text(chain + key)
-        balancer.root.file("/etc/own/broken.crt").write_text("")
-        balancer.root.file("/etc/own/broken.key").write_text(key)
+        balancer.file("/etc/own/shop.pem").write_text(chain + key)
+        balancer.file("/etc/own/broken.crt").write_text("")
+        balancer.file("/etc/own/broken.key").write_text(key)
         self.wait_for("broken.crt contains no PEM certificate", lambda: self.status_of(balancer))
         self.wait_for("shop: 5 days left", lambda: self.status_of(balancer))
         self.assertNotIn("expires", self.status_of(balancer))
@@ -77,7 +77,7 @@ class Story(HttpsCase):
             self.assertIn("the shop", self.visit_trusting(balancer, "blog.scrimp.test"))
 
     @staticmethod
-    def status_of(machine: Machine) -> str:
+    def status_of(machine: InstalledMachine) -> str:
         return str(machine.root.try_run("scrimplb", "status").stdout)
 
 
@@ -123,7 +123,7 @@ class Nginx(Story):
     def test_names_that_no_public_authority_certifies_say_so_once(self) -> None:
         balancer = self.set_up_balancer()
         self.run_application(balancer)
-        balancer.root.file("/etc/hosts").write_text(f"{BALANCER} nas.example.org\n")
+        balancer.file("/etc/hosts").write_text(f"{BALANCER} nas.example.org\n")
         for name, words in (("nas.home.arpa", "do not issue certificates for nas.home.arpa"),
                             (BALANCER, "does not support IP addresses"),
                             ("nas.example.org", f"resolves to the private address {BALANCER}")):
@@ -169,7 +169,7 @@ class Long(Story):
         self.point(BALANCER)
         balancer = self.add_https_balancer("nginx")
         domains = [f"s{number}.scrimp.test" for number in range(100)]
-        balancer.root.file("/etc/scrimplb/applications.d/many.json").write_text(json.dumps(
+        balancer.file("/etc/scrimplb/applications.d/many.json").write_text(json.dumps(
             [{"domains": [domain], "application-port": 8080} for domain in domains]))
         began = time.monotonic()
         self.wait_for("100, the first to expire", lambda: self.status_of(balancer), 300)

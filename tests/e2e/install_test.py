@@ -53,7 +53,7 @@ class TwoMachines(SiteCase):
         backend.install("shop", "the shop")
         backend.systemctl("start", "shop")
         for machine, text in zip((balancer, backend), files_of(DOCUMENT)):
-            machine.root.file(CONFIGURATION).write_text(text)
+            machine.file(CONFIGURATION).write_text(text)
             self.carry_out(command_of("install.md", "scrimplb validate"), machine)
             canonical = command_of("configuration.md", "scrimplb validate --fix PATH")
             self.assertEqual(json.loads(self.carry_out(
@@ -96,14 +96,14 @@ class ByHand(SiteCase):
         for machine in (balancer, backend):
             for program in ("scrimplb", "scrimplb-fetch"):
                 shutil.copy(os.path.join(os.path.dirname(SCRIMPLB), program),
-                            machine.root.file("/usr/local/bin"))
+                            machine.file("/usr/local/bin"))
             for command in prepare:
                 self.carry_out(command, machine)
         self.copy_key(balancer, backend)
         backend.install("shop", "the shop")
         backend.systemctl("start", "shop")
         of_balancer, of_backend = map(json.loads, files_of(DOCUMENT))
-        backend.root.file(CONFIGURATION).write_text(json.dumps(
+        backend.file(CONFIGURATION).write_text(json.dumps(
             {**of_backend, "state-dir": "/var/lib/scrimplb"}))
         backend.start("sh", "-ec", f"exec {run}")
 
@@ -114,11 +114,11 @@ class ByHand(SiteCase):
         self.assertIn(BALANCER, self.carry_out(seeds, balancer))
         example.stop()
 
-        target = balancer.root.file("/etc/nginx/conf.d/scrimplb.conf")
+        target = balancer.file("/etc/nginx/conf.d/scrimplb.conf")
         target.unlink()
         del of_balancer["load-balancer-config"]["activation-socket"]
         of_balancer["load-balancer-config"]["generator-target"] = "/etc/nginx/conf.d/scrimplb.conf"
-        balancer.root.file(CONFIGURATION).write_text(json.dumps(of_balancer))
+        balancer.file(CONFIGURATION).write_text(json.dumps(of_balancer))
         balancer.start("sh", "-ec", f"exec {run}")
         self.wait_for("ssl-cert-snakeoil", target.read_text)
         self.wait_for("the shop", lambda: self.curl(ASK))
@@ -126,14 +126,14 @@ class ByHand(SiteCase):
     def set_up_nginx(self, balancer):
         """The steps of docs/nginx.md, but for the connection limit and the start."""
         self.carry_out(command_of("nginx.md", "rm /etc/nginx/sites-enabled/default"), balancer)
-        main = balancer.root.file("/etc/nginx/nginx.conf")
+        main = balancer.file("/etc/nginx/nginx.conf")
         limit = re.search(r"`(worker_shutdown_timeout .+;)`", section_of("nginx.md", "Set up"))
         main.write_text(f"{limit[1]}\n{main.read_text()}")
         for name, text in zip(("chain", "key"), self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
-        balancer.root.file("/srv/scrimplb").mkdir()
+            balancer.file(f"/etc/ssl/{name}.pem").write_text(text)
+        balancer.file("/srv/scrimplb").mkdir()
         shutil.copy(os.path.join(ROOT, "examples", "balancer.json"),
-                    balancer.root.file(CONFIGURATION))
+                    balancer.file(CONFIGURATION))
         balancer.start_nginx()
 
 

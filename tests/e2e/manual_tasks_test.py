@@ -6,7 +6,7 @@ import unittest
 
 from harness.authority import Authority
 from harness.echo import Echo
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.pages import commands_of, files_of, page_of, section_of
 from harness.setup_case import SetupCase
 from harness.site_case import BACKEND, BALANCER, DOMAIN
@@ -15,17 +15,17 @@ from harness.site_case import BACKEND, BALANCER, DOMAIN
 class TaskCase(SetupCase):
     networks = ("10.0.0", "192.168.1")
 
-    def run_echo(self, machine: Machine, name: str, port: int) -> None:
-        with inside(machine.name):
+    def run_echo(self, machine: InstalledMachine, name: str, port: int) -> None:
+        with machine.network.enter():
             self.addCleanup(Echo(name, "127.0.0.1", port=port).close)
 
-    def start_shop(self) -> Machine:
+    def start_shop(self) -> InstalledMachine:
         machine = self.set_up_balancer(BALANCER, "192.168.1.10", flags=f"--address {BALANCER}")
         self.run_echo(machine, "shop", 8080)
         self.type(machine, f"scrimplb serve {DOMAIN} 8080")
         return machine
 
-    def follow(self, machine: Machine, commands: list[str]) -> str:
+    def follow(self, machine: InstalledMachine, commands: list[str]) -> str:
         return "".join(self.type(machine, f"echo sesame | {command}") for command in commands)
 
     def status_of(self, site: str, balancer: str = BALANCER) -> int:
@@ -71,16 +71,16 @@ class Recipes(TaskCase):
         machine = self.start_shop()
         self.type(machine, "mkdir /etc/ssl/sites")
         for name, text in zip(("shop.crt", "shop.key"), self.certificate):
-            machine.root.file(f"/etc/ssl/sites/{name}").write_text(text)
+            machine.file(f"/etc/ssl/sites/{name}").write_text(text)
         self.follow(machine, commands_of("tls.md", "Use your own certificate"))
         self.wait_for('"shop"', lambda: self.curl(
             f"curl --cacert {self.trusted} --connect-to ::{BALANCER} https://{DOMAIN}/"))
 
-        machine.root.file("/etc/nginx/conf.d/pve.conf").write_text(
+        machine.file("/etc/nginx/conf.d/pve.conf").write_text(
             'server { listen 8006 ssl; include snippets/snakeoil.conf; return 200 "Proxmox"; }')
         for name, text in zip(("certs/ssl-cert-snakeoil.pem", "private/ssl-cert-snakeoil.key"),
                               self.certificate):
-            machine.root.file(f"/etc/ssl/{name}").write_text(text)
+            machine.file(f"/etc/ssl/{name}").write_text(text)
         self.type(machine, "nginx -s reload")
         self.follow(machine, commands_of("recipes.md", "HTTPS and gRPC backends"))
         self.assertEqual(self.visit(site="pve.example.com"), "Proxmox")
@@ -124,13 +124,13 @@ class AccessControl(TaskCase):
         machine = self.start_shop()
         devices = Authority(str(self.folder), "/dev/null")
         with open(devices.path, encoding="ascii") as certificate:
-            machine.root.file("/etc/ssl/devices.pem").write_text(certificate.read())
+            machine.file("/etc/ssl/devices.pem").write_text(certificate.read())
         self.follow(machine, commands_of("access-control.md", "Client certificates (mTLS)"))
         self.assertIn(self.status_of(DOMAIN), (400, 403))
 
 
 class Output(TaskCase):
-    def assert_shown(self, output: str, balancer: Machine, section: str) -> None:
+    def assert_shown(self, output: str, balancer: InstalledMachine, section: str) -> None:
         shown, = files_of(section, "text")
         for line in shown.splitlines():
             self.assertIn(line.replace("lb1", balancer.name), output.splitlines())
@@ -161,7 +161,7 @@ class Output(TaskCase):
     def test_status_prints_what_the_page_shows(self) -> None:
         balancer = self.set_up_balancer()
         for name, text in zip(("chain", "key"), self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
+            balancer.file(f"/etc/ssl/{name}.pem").write_text(text)
         balancer.systemctl("restart", "scrimplb")
         backend = self.set_up_backend(balancer, BACKEND)
         self.type(backend, f"scrimplb serve {DOMAIN} 8080")
@@ -181,8 +181,8 @@ class OptionReference(TaskCase):
         machine = self.start_shop()
         self.type(machine, "mkdir /srv/www /run/app; echo '<p>Sorry' >/srv/www/error.html")
         with open(self.trusted, encoding="ascii") as certificate:
-            machine.root.file("/etc/ssl/devices.pem").write_text(certificate.read())
-        machine.root.file("/etc/nginx/conf.d/app.conf").write_text(
+            machine.file("/etc/ssl/devices.pem").write_text(certificate.read())
+        machine.file("/etc/nginx/conf.d/app.conf").write_text(
             "server { listen unix:/run/app/http.sock; return 204; }")
         self.type(machine, "nginx -s reload")
         examples = dict(re.findall(r"(?m)^- \*\*`([\w-]+)`\*\*.* Example: `(.*)`$",

@@ -18,7 +18,8 @@ import unittest
 
 from harness.go import program_for_module
 from harness.load import Load
-from harness.machine import Machine, make_network
+from harness.machines.namespace import NamespaceMachine
+from harness.machines.network import SWITCH_ADDRESS, make_switch
 from harness.network import network_for_module
 from harness.nginx import routes_of
 from harness.nginx_service import NginxService
@@ -52,7 +53,7 @@ SERVER = os.path.join(HERE, "harness", "application_server.py")
 def setUpModule():
     global ORIGINAL
     network_for_module()
-    make_network()
+    make_switch(SWITCH_ADDRESS)
     ORIGINAL = program_for_module(os.path.join(HERE, "original_member.go"))
 
 
@@ -62,17 +63,17 @@ class Host:
     def __init__(self, case, name, number, config):
         self.name = name
         self.address = f"10.0.0.{number}"
-        self.machine = Machine(name, case.directory, [self.address, f"fd00::{number}"])
-        case.addCleanup(self.machine.remove)
+        self.machine = NamespaceMachine(name, case.directory, self.address, f"fd00::{number}")
+        case.addCleanup(self.machine.close)
         self.config = config
         self.environment = {}
         self._agent = None
-        os.mkdir(os.path.join(self.machine.etc, "scrimplb"))
+        self.machine.file("/etc/scrimplb").mkdir()
         case.addCleanup(self.kill)
 
     def path(self, path):
         """Where a file of its /etc is for us."""
-        return self.machine.etc + path.removeprefix("/etc")
+        return str(self.machine.file(path))
 
     def run(self, program):
         with open(self.path(FILE), "w", encoding="utf-8") as file:

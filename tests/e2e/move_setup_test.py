@@ -5,7 +5,7 @@ import unittest
 
 from harness.container_move import CONFIRM, PREVIEW, WEB_PORTS
 from harness.containers import Engine
-from harness.installed import Machine
+from harness.installed import InstalledMachine
 from harness.process import run
 from harness.setup_case import SetupCase
 from harness.site_case import BALANCER
@@ -15,17 +15,16 @@ APPLICATIONS = "/etc/scrimplb/applications.d"
 
 
 class WithoutThePreview(SetupCase):
-    def assert_setup_stops(self, machine: Machine, cause: str) -> None:
+    def assert_setup_stops(self, machine: InstalledMachine, cause: str) -> None:
         self.is_refused(machine, SETUP, "scrimplb-containers was not started", cause,
                         f"then run: {SETUP}")
-        self.assertFalse(machine.root.file(f"{APPLICATIONS}/containers.json").exists())
+        self.assertFalse(machine.file(f"{APPLICATIONS}/containers.json").exists())
 
     def test_setup_names_the_closed_container_and_a_confirmation_opens_it(self) -> None:
         machine = self.add_machine(BALANCER, with_nginx=True)
-        engine = Engine(pathlib.Path(self.folder, "engine"),
-                        ["nsenter", f"--net=/run/netns/{machine.name}"])
+        engine = Engine(pathlib.Path(self.folder, "engine"), machine.network.command())
         self.addCleanup(engine.close)
-        socket = machine.root.file("/run/docker.sock")
+        socket = machine.file("/run/docker.sock")
         socket.touch()
         self.assert_setup_stops(machine, "does not answer")
         run("mount", "--bind", engine.socket, socket)
@@ -34,7 +33,7 @@ class WithoutThePreview(SetupCase):
         engine.run("shop", {"scrimplb.domains": "shop.example"}, "--expose=80")
 
         # A mount point cannot be replaced, even by root.
-        record = machine.root.file(f"{APPLICATIONS}/.containers.json.move")
+        record = machine.file(f"{APPLICATIONS}/.containers.json.move")
         record.write_text('{"confirmed": [], "unconfirmed": []}')
         run("mount", "--bind", record, record)
         self.assert_setup_stops(machine, ".containers.json.move")

@@ -60,7 +60,7 @@ class NginxPage(SiteCase):
     def test_tcp_is_forwarded_and_the_log_names_the_backend_that_failed(self):
         streams = section_of("nginx.md", "TCP and UDP")
         self.carry_out(command_of("nginx.md", "apt-get install libnginx-mod-stream"), self.balancer)
-        main = self.balancer.root.file("/etc/nginx/nginx.conf")
+        main = self.balancer.file("/etc/nginx/nginx.conf")
         main.write_text(f"{main.read_text()}\n{re.search('`(stream {.*})`', streams)[1]}\n")
         target = json.loads(f"{{{re.search('`(.stream-target.: .*?)`', streams)[1]}}}")
         look = command_of("requests.md", "jq ")

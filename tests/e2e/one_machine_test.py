@@ -18,7 +18,7 @@ from harness.application import Application
 from harness.case import WEB
 from harness.client import Client
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
-                           Balancer, FleetCase, Host, Json, Visitors, in_network, site)
+                           Balancer, FleetCase, Host, Json, Visitors, site)
 from harness.node import SCRIMPLB
 from harness.proxy import make_certificate, read
 
@@ -36,7 +36,7 @@ class OneMachine(FleetCase):
         return self.balancer(name, config=self.with_folder(name), **settings)
 
     def run_application(self, balancer: Balancer, address: str = "127.0.0.1") -> Application:
-        with in_network(balancer.network):
+        with balancer.network.enter():
             made = Application("local", address, self.directory)
         self.addCleanup(made.stop)
         return made
@@ -57,7 +57,7 @@ class OneMachine(FleetCase):
 class LoginService(OneMachine):
     def test_no_command_takes_it_from_its_sites_unasked(self) -> None:
         balancer = self.start()
-        with in_network(balancer.network):
+        with balancer.network.enter():
             service = login.Login("127.0.0.1")
         self.addCleanup(service.close)
         port, check = str(service.server_port), "sso" + login.PATH
@@ -79,7 +79,7 @@ class LoginService(OneMachine):
 
     def test_a_site_may_name_itself_only_if_it_rejects_anonymous_visitors(self) -> None:
         balancer = self.start()
-        with in_network(balancer.network):
+        with balancer.network.enter():
             service = login.Login("127.0.0.1")
         self.addCleanup(service.close)
         check = "sso" + login.PATH
@@ -178,11 +178,11 @@ class SiteCommands(OneMachine):
     def test_a_guard_that_is_set_while_serve_waits_is_kept(self) -> None:
         balancer = self.start()
         self.type(balancer, "serve", WEB, "8080")
-        with in_network(balancer.network):
+        with balancer.network.enter():
             serving = self.command(balancer, "serve", "--config-file", balancer.node.config_path,
                                    WEB, "8099")
         serving.wait_output("nothing listens on port 8099")
-        with in_network(balancer.network):
+        with balancer.network.enter():
             setting = self.command(balancer, "set", "--config-file", balancer.node.config_path,
                                    WEB, "allow", OFFICE)
             setting.wait_output("for another scrimplb command")

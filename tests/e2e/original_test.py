@@ -8,7 +8,8 @@ import shutil
 import tempfile
 import unittest
 
-from harness.machine import Machine, make_network
+from harness.machines.namespace import NamespaceMachine
+from harness.machines.network import SWITCH_ADDRESS, make_switch
 from harness.metadata_server import Imds
 from harness.network import network_for_module
 from harness.nginx import routes_of
@@ -24,7 +25,7 @@ STORE = "10.0.0.254"
 
 def setUpModule():
     network_for_module()
-    make_network()
+    make_switch(SWITCH_ADDRESS)
 
 
 class TheOriginalsConfigurations(unittest.TestCase):
@@ -36,8 +37,8 @@ class TheOriginalsConfigurations(unittest.TestCase):
         cls.bucket = cls.store.create_bucket("scrimp-seeds")
 
     def machine(self, name, *addresses):
-        machine = Machine(name, self.directory, addresses)
-        self.addCleanup(machine.remove)
+        machine = NamespaceMachine(name, self.directory, *addresses)
+        self.addCleanup(machine.close)
         return machine
 
     def start(self, machine, configuration, **environment):
@@ -52,10 +53,10 @@ class TheOriginalsConfigurations(unittest.TestCase):
 
     def test_a_balancer_and_three_backends_run_unchanged(self):
         balancer = self.machine("lb", "10.0.0.1", "fd00::1")
-        os.mkdir(os.path.join(balancer.etc, "scrimplb"))
-        make_certificate(os.path.join(balancer.etc, "scrimplb"))
+        balancer.file("/etc/scrimplb").mkdir()
+        make_certificate(balancer.file("/etc/scrimplb"))
         # As docs/nginx.md asks of whoever has Debian's nginx.
-        os.remove(os.path.join(balancer.etc, "nginx", "sites-enabled", "default"))
+        balancer.file("/etc/nginx/sites-enabled/default").unlink()
         service = self.enterContext(Imds(STORE, local_ipv4="10.0.0.1"))
         self.start(balancer, "lb-s3.json", AWS_EC2_METADATA_SERVICE_ENDPOINT=service.url)
         wait_until(lambda: self.bucket.seeds() == ["10.0.0.1:9999"], 30,
@@ -65,7 +66,7 @@ class TheOriginalsConfigurations(unittest.TestCase):
                 ("directory", "backend-directory.json", ["10.0.0.3"]),
                 ("manual", "backend-manual.json", ["10.0.0.4", "fd00::4"])):
             self.start(self.machine(name, *addresses), configuration)
-        target = os.path.join(balancer.etc, "nginx", "conf.d", "scrimp.conf")
+        target = balancer.file("/etc/nginx/conf.d/scrimp.conf")
 
         def routes():
             with open(target, encoding="utf-8") as file:

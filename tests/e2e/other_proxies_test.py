@@ -18,8 +18,8 @@ class OtherProxies(SetupCase):
     def put_certificate(self, balancer):
         """Where the pages have it."""
         for name, text in zip(("chain", "key"), self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
-        balancer.root.file("/etc/ssl/key.pem").chmod(0o600)
+            balancer.file(f"/etc/ssl/{name}.pem").write_text(text)
+        balancer.file("/etc/ssl/key.pem").chmod(0o600)
 
     def start_from_packages(self, install, prepare_key):
         """With these two commands of a proxy's page: first with the placeholder, then with a
@@ -77,7 +77,7 @@ class OtherProxies(SetupCase):
         balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
         self.change(balancer, lambda each: each.update(json.loads(f"{{{settings}}}")))
         unit, = files_of(section_of("operations.md", "Start and stop"), "ini")
-        balancer.root.file("/etc/systemd/system/scrimplb.service").write_text(unit)
+        balancer.file("/etc/systemd/system/scrimplb.service").write_text(unit)
         return balancer
 
     def restart(self, balancer):
@@ -90,10 +90,10 @@ class OtherProxies(SetupCase):
         balancer.systemctl("start", "haproxy")
         self.carry_out(command_of("haproxy.md", "mkdir /etc/haproxy/conf.d"), balancer)
         options, = files_of(section_of(page, AS_ROOT), "ini")
-        with open(balancer.root.file("/etc/default/haproxy"), "a", encoding="utf-8") as defaults:
+        with open(balancer.file("/etc/default/haproxy"), "a", encoding="utf-8") as defaults:
             defaults.write(options)
         self.carry_out(command_of("haproxy.md", "ln -s key.pem"), balancer)
-        main = balancer.root.file("/etc/haproxy/haproxy.cfg")
+        main = balancer.file("/etc/haproxy/haproxy.cfg")
         limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, AS_ROOT))[1]
         main.write_text(main.read_text().replace("global\n", f"global\n    {limit}\n", 1))
         self.restart(balancer)
@@ -104,7 +104,7 @@ class OtherProxies(SetupCase):
 
     def test_a_separate_haproxy(self):
         balancer = self.add_machine(SPARE)
-        folder = balancer.root.file("/srv/lb")
+        folder = balancer.file("/srv/lb")
         (folder / "conf.d").mkdir(parents=True)
         settings = re.search(r"`(stats socket [^`]+)`",
                              section_of("haproxy.md", "A separate HAProxy"))[1]
@@ -112,7 +112,7 @@ class OtherProxies(SetupCase):
         for name, text in zip(("chain.pem", "chain.pem.key"), self.certificate):
             (folder / name).write_text(text)
         balancer.root.run("cp", "/etc/scrimplb/keyring.json", "/srv/lb")
-        balancer.root.file("/srv/scrimplb").mkdir()
+        balancer.file("/srv/scrimplb").mkdir()
         balancer.root.run("cp", f"{EXAMPLES}/private-haproxy.json", CONFIGURATION)
         haproxy = command_of("haproxy.md", "haproxy -W")
         balancer.start("sh", "-ec", f"exec {haproxy}")
@@ -127,7 +127,7 @@ class OtherProxies(SetupCase):
         balancer.systemctl("start", "caddy")
         self.carry_out(command_of("caddy.md", "chgrp caddy"), balancer)
         self.restart(balancer)
-        drop_in = balancer.root.file("/etc/systemd/system/caddy.service.d/override.conf")
+        drop_in = balancer.file("/etc/systemd/system/caddy.service.d/override.conf")
         drop_in.parent.mkdir()
         drop_in.write_text(files_of(section_of("caddy.md", AS_ROOT), "ini")[0])
         self.add_backend(balancer, BACKEND, change=lambda each: each["backend-config"][

@@ -3,7 +3,7 @@
 import json
 
 from harness.fleet import PATIENCE, VISITOR, FleetCase, Host, Json
-from harness.machine import run
+from harness.process import run
 from harness.receiver import Receiver
 from harness.wait import holds_for, wait_until
 

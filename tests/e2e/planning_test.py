@@ -1,7 +1,6 @@
 """`serve`, `set`, `unset` and `unserve` check their plan with the balancers, and open only what
 they name. SCRIMP_ENGINE names the proxy."""
 
-import contextlib
 import os
 import pathlib
 import re
@@ -10,8 +9,7 @@ import unittest
 
 from harness.application import Application
 from harness.case import WEB
-from harness.fleet import (ENGINE, FAILED, OFFICE, PATIENCE, WELL, Balancer, FleetCase, Host,
-                           in_network, site)
+from harness.fleet import ENGINE, FAILED, OFFICE, PATIENCE, WELL, FleetCase, Host, site
 from harness.node import SCRIMPLB
 from harness.pages import command_of, section_of
 from harness.process import run
@@ -45,7 +43,7 @@ class Planning(FleetCase):
             self.addCleanup(os.close, keyboard)
             self.addCleanup(os.close, stdin)
             os.write(keyboard, f"{answer}\n".encode())
-        with in_network(host.network) if isinstance(host, Balancer) else contextlib.nullcontext():
+        with host.network.enter():
             done = subprocess.run([SCRIMPLB, *words, "--config-file", host.node.config_path],
                                   stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                   text=True, timeout=2 * PATIENCE, check=False)
@@ -65,7 +63,7 @@ class OneBalancer(Planning):
         self.lb = self.start_balancer()
 
     def add_application(self, address="0.0.0.0"):
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             application = Application("second", address, self.directory)
         self.addCleanup(application.stop)
         return application
@@ -156,7 +154,7 @@ class OneBalancer(Planning):
         self.assertEqual(self.lb.get(path="/account", source=OFFICE).status, 403)
 
     def test_an_own_address_that_the_node_does_not_announce_is_used(self):
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             run("ip", "addr", "add", "172.17.0.1/32", "dev", "lo")
         port = self.add_application("172.17.0.1").port
         for domain, target in ((WEB, f"http://172.17.0.1:{port}/"), (OTHER, str(port))):

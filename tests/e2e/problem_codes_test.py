@@ -15,11 +15,12 @@ from harness import socket_client
 from harness.authority import Authority
 from harness.container_case import ContainerCase
 from harness.container_case import Host as ContainerHost
-from harness.fleet import (DEGRADED, PATIENCE, QUICK_CHECK, WEB, FleetCase, Host, Json,
-                           Visitors, in_network, site)
-from harness.machine import make_network, run
+from harness.fleet import (DEGRADED, PATIENCE, QUICK_CHECK, VISITOR, WEB, FleetCase, Host, Json,
+                           Visitors, site)
+from harness.machines.network import make_switch, new_network
 from harness.node import SCRIMPLB, scrimplb
 from harness.problems import AMBIENT, wait_codes, wait_only
+from harness.process import run
 from harness.proxy import read
 from harness.receiver import Receiver
 from harness.released import RELEASES, released_program
@@ -398,9 +399,8 @@ class Long(PairCase):
 class Containers(ContainerCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.enterClassContext(in_network())
-        run("ip", "link", "set", "lo", "up")
-        make_network()
+        cls.enterClassContext(new_network())
+        make_switch(VISITOR)
         super().setUpClass()
 
     def test_a_mistyped_label_and_a_stopped_container(self) -> None:

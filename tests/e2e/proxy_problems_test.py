@@ -14,9 +14,9 @@ import delivery_test
 import full_disk_test
 from harness import socket_client
 from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
-                           Balancer, Host, Json, in_network, site)
-from harness.machine import run
+                           Balancer, Host, Json, site)
 from harness.node import Node, application
+from harness.process import run
 from harness.proxy import read
 from harness.wait import wait_until
 
@@ -84,7 +84,7 @@ class Ports(ProblemCase):
         hold_port(self, self.b1.address, APPLICATION_PORT, udp=True)
 
     def hold(self, address: str, port: int = PORT, **options: bool) -> socket.socket:
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             return hold_port(self, address, port, **options)
 
     def serve(self, udp: bool, status: int) -> str:
@@ -132,11 +132,11 @@ class Ports(ProblemCase):
     @needs_udp
     def test_udp_port_held_by_the_kernel(self) -> None:
         """Like the kernel's WireGuard, a VXLAN interface has a socket without a process."""
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             run("ip", "link", "add", "overlay", "up", "type", "vxlan", "id", "1",
                 "dstport", str(PORT))
         self.assert_in_use(True, "(by VXLAN)")
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             run("ip", "link", "delete", "overlay")
         self.serve(True, WELL)
 

@@ -14,11 +14,12 @@ import unittest
 from collections.abc import Iterator
 
 from harness.fleet import (APPLICATION_PORT, DEGRADED, OFFICE, PATIENCE, WEB, Balancer, FleetCase,
-                           Host, in_network, site)
-from harness.machine import run
+                           Host, site)
+from harness.machines.network import Network
 from harness.node import SCRIMPLB
 from harness.pages import command_of
 from harness.problems import wait_codes, wait_only
+from harness.process import run
 from harness.receiver import Receiver
 
 PUBLIC, PUBLIC6 = "203.0.113.6", "2001:db8::6"
@@ -34,13 +35,12 @@ class PublicPorts(FleetCase):
 
     def setUp(self) -> None:
         super().setUp()
-        with in_network():
-            self.internet = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-        self.addCleanup(os.close, self.internet)
+        self.internet = Network.create()
+        self.addCleanup(self.internet.close)
         run("ip", "link", "add", "wan", "type", "veth", "peer", "name", "wan",
-            "netns", f"/proc/{os.getpid()}/fd/{self.internet}")
+            "netns", self.internet.path)
         self.add_addresses(PUBLIC, PUBLIC6)
-        with in_network(self.internet):
+        with self.internet.enter():
             self.add_addresses(STRANGER, STRANGER6)
         self.etc = pathlib.Path(self.directory, "etc")
         (self.etc / "systemd/system").mkdir(parents=True)
@@ -86,7 +86,7 @@ class PublicPorts(FleetCase):
 
     @contextlib.contextmanager
     def stranger(self, address: str, kind: int) -> Iterator[socket.socket]:
-        with in_network(self.internet):
+        with self.internet.enter():
             client = socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
         with client:
             client.settimeout(1)
@@ -157,7 +157,7 @@ class PublicPorts(FleetCase):
 
     def test_balancers_with_public_addresses_keep_their_access(self) -> None:
         def reaches(balancer: Balancer) -> bool:
-            with in_network(balancer.network), socket.socket() as client:
+            with balancer.network.enter(), socket.socket() as client:
                 client.settimeout(1)
                 return client.connect_ex((backend.address, APPLICATION_PORT)) == 0
 

@@ -13,8 +13,7 @@ import unittest
 
 from harness import socket_client
 from harness.dns_server import DnsServer
-from harness.fleet import (DEGRADED, ENGINE, OFFICE, PATIENCE, VISITOR, WELL, Server, in_network,
-                           site)
+from harness.fleet import DEGRADED, ENGINE, OFFICE, PATIENCE, VISITOR, WELL, Server, site
 from harness.node import scrimplb
 from harness.problems import wait_codes, wait_only
 from harness.process import run
@@ -60,7 +59,7 @@ class Reach(Planning):
         self.dns.start(*(f"host-record={name}.scrimp.test,{to}" for name, to in records.items()))
 
     def on_balancer(self, command):
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             run("sh", "-ec", command)
 
     def listen(self, address):
@@ -148,7 +147,7 @@ class Reach(Planning):
     def test_another_program_responds_in_place_of_the_proxy(self):
         self.serving(self.lb, 1)
         self.lb.proxy.stop()
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             other = wait_until(lambda: self.listen("0.0.0.0"), PATIENCE, "port 80 is free")
         wait_only(self.status, "proxy-replaced", f"systemctl restart {ENGINE}")
         other.stop()

@@ -14,7 +14,6 @@ import unittest
 from harness.caddy import CADDY
 from harness.client import Client
 from harness.echo import Echo
-from harness.installed import inside
 from harness.load import Load
 from harness.login import Login
 from harness.metadata_server import Imds
@@ -36,7 +35,7 @@ class Chat(threading.Thread):
 
     def __init__(self, machine):
         super().__init__(daemon=True)
-        with inside(machine.name):
+        with machine.network.enter():
             self._listener = listen_on("0.0.0.0", 8080)
         self.start()
 
@@ -79,7 +78,7 @@ class Recipes(SetupCase):
     def deploy(self, command, machine):
         """The stand-in for systemd is outside of the machine: the command waits while it works."""
         verb, _, restart = command.partition(" -- ")
-        asked = machine.root.file("/root/asked")
+        asked = machine.file("/root/asked")
         waits = "sh -c 'touch /root/asked; while [ -e /root/asked ]; do sleep 0.1; done'"
         with concurrent.futures.ThreadPoolExecutor() as threads:
             said = threads.submit(self.carry_out, f"{verb} -- {waits}", machine)
@@ -97,7 +96,7 @@ class Recipes(SetupCase):
     def trust(self, balancer):
         """It gets a certificate that the test trusts."""
         for name, text in zip(("chain", "key"), self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}.pem").write_text(text)
+            balancer.file(f"/etc/ssl/{name}.pem").write_text(text)
         balancer.systemctl("restart", "scrimplb")
         return balancer
 
@@ -120,7 +119,7 @@ class Recipes(SetupCase):
         backend = self.set_up_backend(balancer)
         self.follow(commands_of("cache.md", "Caching"), backend)
         self.assertEqual([source(), source(), source("api")], [["MISS"], ["HIT"], []])
-        self.assertTrue(any(balancer.root.file("/var/cache/scrimplb-nginx").iterdir()))
+        self.assertTrue(any(balancer.file("/var/cache/scrimplb-nginx").iterdir()))
         self.follow(commands_of("cache.md", "Empty the cache"), backend)
         self.assertEqual([source(), source()], [["MISS"], ["HIT"]])
         self.wait_for("% from the cache", lambda: source() and balancer.root.try_run(
@@ -194,7 +193,7 @@ class Recipes(SetupCase):
         self.assertIn("location: https://shop.example.com/a?b",
                       self.visit(site="old.example.com/a?b -i"))
         backend = self.set_up_backend(balancer)
-        hosts = backend.root.file("/etc/hosts")
+        hosts = backend.file("/etc/hosts")
         hosts.write_text("10.0.0.30 printer\n")
         for address in ("10.0.0.30", "10.0.0.31"):
             self.run_application(self.add_machine(address), f"at {address}", port=631)
@@ -212,7 +211,7 @@ class Recipes(SetupCase):
     def test_containers_stay_off_if_the_engine_cannot_be_read(self):
         backend = self.set_up_backend(self.set_up_balancer())
         self.assertFalse(backend.is_running("scrimplb-containers"))
-        backend.root.file("/run/docker.sock").touch()  # containers_test.py has real engines.
+        backend.file("/run/docker.sock").touch()  # containers_test.py has real engines.
         self.is_refused(backend,
                         command_of("containers.md", "scrimplb setup") + " --timeout 2s </dev/null",
                         "the container engine at /run/docker.sock does not answer")
@@ -220,7 +219,7 @@ class Recipes(SetupCase):
 
     def test_a_login_in_front(self):
         backend = self.set_up_backend(self.set_up_balancer())
-        with inside(backend.name):
+        with backend.network.enter():
             service = Login("0.0.0.0", 9091)
         self.addCleanup(service.close)
         self.type(backend, f"scrimplb serve {DOMAIN} 8080")
@@ -234,7 +233,7 @@ class Recipes(SetupCase):
 
     def test_with_oauth2_proxy(self):
         backend = self.set_up_backend(self.set_up_balancer())
-        with inside(backend.name):
+        with backend.network.enter():
             servers = [Login("0.0.0.0", 4180, path="/"), Echo("blog", "0.0.0.0", port=8081)]
         for server in servers:
             self.addCleanup(server.close)
@@ -291,7 +290,7 @@ class Recipes(SetupCase):
         spare = self.add_machine(SPARE, with_nginx=True)
         self.carry_out(invite, balancer)
         self.wait_served(spare, 2)
-        balancer.unplug()
+        balancer.network.unplug()
         self.assertIn("the shop", self.curl(
             f"curl --insecure --connect-to ::{SPARE} https://shop.example.com/"))
         self.wait_for("offline", lambda: backends[0].root.run("scrimplb", "members"))

@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import unittest
 
-from harness.installed import OURS, InstalledCase, Machine
+from harness.installed import OURS, InstalledCase, InstalledMachine
 from harness.pages import commands_of
 from harness.process import ROOT
 from harness.root import run
@@ -33,8 +33,8 @@ def build_release(folder: pathlib.Path, packages: pathlib.Path) -> pathlib.Path:
     return release
 
 
-def add_program(machine: Machine, name: str, script: str) -> pathlib.Path:
-    path = machine.root.file(f"/usr/local/bin/{name}")
+def add_program(machine: InstalledMachine, name: str, script: str) -> pathlib.Path:
+    path = machine.file(f"/usr/local/bin/{name}")
     path.write_text(f"#!/bin/sh\n{script}\n")
     path.chmod(0o755)
     return path

@@ -11,7 +11,7 @@ import unittest
 import urllib.parse
 
 from harness.http_service import HttpService, Reply, Request
-from harness.installed import OURS, InstalledCase, Machine
+from harness.installed import OURS, InstalledCase, InstalledMachine
 from harness.pages import command_of, commands_of
 from harness.process import ROOT
 from harness.root import CommandFailed, run
@@ -52,16 +52,16 @@ class RepositoryCase(InstalledCase):
             env={"PATH": os.environ["PATH"], "HOME": str(self.home), **environment}, umask=0o077,
             capture_output=True, text=True, check=True)
 
-    def add_client(self, address: str = "10.0.0.5") -> Machine:
+    def add_client(self, address: str = "10.0.0.5") -> InstalledMachine:
         """A machine whose apt knows no repository, and asks no questions."""
         machine = self.add_bare_machine(address)
         machine.root.run("sh", "-c", "rm -f /etc/apt/sources.list /etc/apt/*.d/*")
-        machine.root.file("/var/lib/man-db/auto-update").unlink(missing_ok=True)  # It is slow.
-        machine.root.file("/etc/apt/apt.conf.d/test").write_text(
+        machine.file("/var/lib/man-db/auto-update").unlink(missing_ok=True)  # It is slow.
+        machine.file("/etc/apt/apt.conf.d/test").write_text(
             'APT::Get::Assume-Yes "true"; DPkg::Use-Pty "false";')
         return machine
 
-    def follow(self, machine: Machine, *commands: str) -> str:
+    def follow(self, machine: InstalledMachine, *commands: str) -> str:
         return "".join(self.carry_out(command.replace(PAGE_URL, self.url), machine)
                        for command in commands)
 
@@ -101,7 +101,7 @@ class Repository(RepositoryCase):
             apt = f"apt -o APT::Architecture={architecture} -o APT::Architectures={architecture}"
             self.follow(machine, f"cd /tmp; {apt} update; {apt} download scrimplb scrimplb-nginx")
             for name in (f"scrimplb_{version}_{architecture}", f"scrimplb-nginx_{version}_all"):
-                self.assertTrue(machine.root.file(f"/tmp/{name}.deb").exists(), name)
+                self.assertTrue(machine.file(f"/tmp/{name}.deb").exists(), name)
 
     def test_apt_refuses_changed_files_and_another_key(self) -> None:
         self.publish(self.built, url=self.url)
@@ -121,7 +121,7 @@ class Repository(RepositoryCase):
         self.publish(self.built, XDG_CONFIG_HOME=str(self.home / "stranger"))
         with self.assertRaisesRegex(CommandFailed, "NO_PUBKEY|Missing key"):
             self.follow(machine, "apt update --error-on=any")
-        self.assertFalse(machine.root.file("/usr/bin/scrimplb").exists())
+        self.assertFalse(machine.file("/usr/bin/scrimplb").exists())
         self.follow(machine, ADD, "apt update --error-on=any")  # The remedy of the page.
 
     def test_the_secret_key_is_private_and_the_repository_readable(self) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 from harness.authority import Authority
 from harness.dns_fakes import ZONE, Route53
 from harness.helper import FETCH
-from harness.installed import inside
+from harness.machines.network import new_network
 from harness.root import run
 from harness.s3_case import SECRET
 
@@ -25,11 +25,7 @@ class Endpoints(unittest.TestCase):
     def setUp(self) -> None:
         if os.geteuid() != 0:
             self.skipTest("only root can create network and mount namespaces")
-        network = f"scrimp-route53-{os.getpid()}"
-        run("ip", "netns", "add", network)
-        self.addCleanup(run, "ip", "netns", "delete", network)
-        run("ip", "-n", network, "link", "set", "lo", "up")
-        self.enterContext(inside(network))
+        self.enterContext(new_network())
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.authority = Authority(self.folder, "/dev/null")
         (self.folder / "server.pem").write_text("".join(self.authority.sign(IPV4_ONLY, DUAL_STACK)))

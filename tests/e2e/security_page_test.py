@@ -29,7 +29,7 @@ class Encryption(SiteCase):
         self.assertEqual(load.failed, [], load.summary())
 
         stranger = self.add_machine(OTHER)
-        stranger.root.file(KEYRING).write_text(old)
+        stranger.file(KEYRING).write_text(old)
         stranger.root.run("cp", f"{EXAMPLES}/two-machines/backend.json", CONFIGURATION)
         stranger.systemctl("restart", "scrimplb")
         self.wait_for("use a different gossip key", balancer.log)
@@ -54,17 +54,17 @@ class Encryption(SiteCase):
 
     def replace_key(self, *machines):
         """Returns the old keyring."""
-        old = machines[0].root.file(KEYRING).read_text()
+        old = machines[0].file(KEYRING).read_text()
         make, install, use, remove = commands_of("security.md", "Rotate a key")
         self.carry_out(make, machines[0])
         for machine in machines[1:]:
-            machine.root.file("/key").write_bytes(machines[0].root.file("/key").read_bytes())
+            machine.file("/key").write_bytes(machines[0].file("/key").read_bytes())
         for machine in machines:
             printed = self.carry_out(install, machine)
         former, new = re.search(r"2 keys: (\w+) \(encrypts\), (\w+)", printed).groups()
         everywhere = command_of("security.md", "scrimplb keyring status NEW").replace("NEW", new)
         for command in (use, remove):
-            wait_until(lambda: machines[0].root.try_run("sh", "-ec", everywhere).returncode == 0,
+            wait_until(lambda: machines[0].try_run(everywhere).returncode == 0,
                        60, "every member has the new key")
             for machine in machines:
                 self.carry_out(command.replace("NEW", new).replace("OLD", former), machine)
@@ -114,15 +114,15 @@ class WithoutRoot(SiteCase):
         self.carry_out(useradd, balancer)
         for unit in ("scrimplb.service", "scrimplb-activate.service", "scrimplb-activate.socket"):
             text = pathlib.Path(ROOT, "packaging", "systemd", unit).read_text(encoding="utf-8")
-            balancer.root.file(f"/etc/systemd/system/{unit}").write_text(text)
+            balancer.file(f"/etc/systemd/system/{unit}").write_text(text)
             for program in re.findall(r"^ExecStart=(\S+)", text, re.M):
-                balancer.root.file(program).parent.mkdir(exist_ok=True)
+                balancer.file(program).parent.mkdir(exist_ok=True)
                 shutil.copy(os.path.join(os.path.dirname(SCRIMPLB), os.path.basename(program)),
-                            balancer.root.file(program))
+                            balancer.file(program))
         for command in commands_of("install.md", "Without packages")[:-1]:
             self.carry_out(command, balancer)
         shutil.copy(os.path.join(ROOT, "examples", "two-machines", "balancer.json"),
-                    balancer.root.file(CONFIGURATION))
+                    balancer.file(CONFIGURATION))
         settings, = files_of(section_of("security.md", "A node without root"))
         self.change(balancer, lambda each: each["load-balancer-config"].update(
             json.loads(f"{{{settings}}}")))

@@ -4,7 +4,7 @@ import json
 import re
 
 from harness.homes import VPS, HomesCase
-from harness.installed import Machine
+from harness.installed import InstalledMachine
 from harness.pages import command_of
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
@@ -13,12 +13,12 @@ PHOTOS = "photos.example.com"
 
 
 class NamesCase(HomesCase):
-    def join(self, machine: Machine, balancer: Machine, flags: str = "") -> str:
+    def join(self, machine: InstalledMachine, balancer: InstalledMachine, flags: str = "") -> str:
         """Returns the name that `setup` prints."""
         output = self.type(machine, f"scrimplb setup backend {self.invite(balancer)} {flags}")
         return re.findall(r"(?m)^joined .* as (\S+)$", output)[0]
 
-    def serve_photos(self, machine: Machine) -> None:
+    def serve_photos(self, machine: InstalledMachine) -> None:
         self.run_application(machine, "the photos", name="photos")
         self.assertIn("answers 200", self.type(machine, f"scrimplb serve {PHOTOS} 8080"))
 
@@ -29,7 +29,7 @@ class Short(NamesCase):
         first = self.set_up_backend(balancer)
         self.type(first, f"scrimplb serve {DOMAIN} 8080")
         second = self.add_machine("10.0.0.7")
-        second.root.host_name = first.name
+        second.host_name = first.name
         name = self.join(second, balancer)
         self.assertRegex(name, f"^{first.name}-.....$")
         self.serve_photos(second)
@@ -38,10 +38,10 @@ class Short(NamesCase):
         self.is_refused(second, "scrimplb setup backend --replace", "online")
 
         twin = self.add_machine("10.0.0.8")
-        twin.root.host_name = balancer.name
+        twin.host_name = balancer.name
         self.assertRegex(self.join(twin, balancer), f"^{balancer.name}-.....$")
 
-        file = twin.root.file(CONFIGURATION)
+        file = twin.file(CONFIGURATION)
         file.write_text(json.dumps({**json.loads(file.read_text()), "node-name": first.name}))
         self.is_refused(twin, "scrimplb setup backend", first.address, "node-name", CONFIGURATION)
         self.assertIn("the shop", self.visit())
@@ -49,7 +49,7 @@ class Short(NamesCase):
     def test_a_home_that_is_switched_off_keeps_its_name_until_it_is_replaced(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         first, second = self.add_home(1), self.add_home(2)
-        second.root.host_name = first.name
+        second.host_name = first.name
         self.assertEqual(self.join(first, vps), first.name)
         self.run_application(first)
         self.type(first, f"scrimplb serve {DOMAIN} 8080")
@@ -79,7 +79,7 @@ class Long(NamesCase):
 
         first.systemctl("stop", "scrimplb")
         moved = self.add_machine("10.0.0.7")
-        moved.root.host_name = first.name
+        moved.host_name = first.name
         output = at_terminal(moved, f"scrimplb setup backend {self.invite(balancer)}", "y")
         self.assertIn(f" as {first.name}\n", output)
         self.serve_photos(moved)
@@ -89,9 +89,9 @@ class Long(NamesCase):
         first = self.set_up_backend(balancer)
         self.type(first, f"scrimplb serve {DOMAIN} 8080")
         second = self.add_machine("10.0.0.7")
-        second.root.host_name = first.name
+        second.host_name = first.name
         keyring = "/etc/scrimplb/keyring.json"
-        second.root.file(keyring).write_text(first.root.file(keyring).read_text())
+        second.file(keyring).write_text(first.file(keyring).read_text())
         # As behind the tunnel, the two cannot reach each other.
         self.type(second, "nft 'table ip apart { chain in { type filter hook input priority 0; "
                           f"ip saddr {first.address} drop; }}; }}'")

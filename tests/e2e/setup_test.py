@@ -6,7 +6,7 @@ import re
 import unittest
 
 from harness.dns_fakes import TOKEN, ZONE, Cloudflare
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.network import listen_on
 from harness.pages import blocks_of, command_of, commands_of, files_of, section_of
 from harness.root import run
@@ -19,12 +19,12 @@ SERVE = f"scrimplb serve {DOMAIN} 8080"
 SPARE = "10.0.0.8"
 
 
-def set_firewall(machine: Machine, rules: str) -> None:
-    with inside(machine.name):
+def set_firewall(machine: InstalledMachine, rules: str) -> None:
+    with machine.network.enter():
         run("nft", f"flush ruleset; table inet wall {{ chain input {{ {rules} }}; }}")
 
 
-def block(machine: Machine, match: str) -> None:
+def block(machine: InstalledMachine, match: str) -> None:
     set_firewall(machine, f"type filter hook input priority 0; {match} drop;")
 
 
@@ -47,8 +47,8 @@ class Manual(SetupCase):
             [line.strip() for line in shown.replace(invitation, "scrimp_…").splitlines()
              if not line.startswith("waiting")],
             [line for line in page.splitlines() if not line.startswith("$ ")])
-        self.assertLessEqual(len(balancer.root.file(CONFIGURATION).read_text().splitlines()), 9)
-        self.assertEqual(json.loads(backend.root.file(SITE_FILE).read_text()),
+        self.assertLessEqual(len(balancer.file(CONFIGURATION).read_text().splitlines()), 9)
+        self.assertEqual(json.loads(backend.file(SITE_FILE).read_text()),
                          {"domains": [DOMAIN], "application-port": 8080})
         self.assertIn("gossip is encrypted", backend.log())
         self.assertIn(f"invitation: {BACKEND} is accepted", balancer.log())
@@ -68,7 +68,7 @@ class Manual(SetupCase):
         self.is_refused(backend, f"scrimplb unserve www.{DOMAIN}", "has other domains too")
         self.assertIn("drained", self.type(backend, unserve))
         self.assertIn("does not serve", self.type(backend, unserve))
-        self.assertEqual([file.name for file in backend.root.file(APPLICATIONS).iterdir()],
+        self.assertEqual([file.name for file in backend.file(APPLICATIONS).iterdir()],
                          [f"{DOMAIN}.json.before"], "`unset` keeps the file that had the guard")
         self.wait_for("no application", lambda: self.type(balancer, "scrimplb apps"))
 
@@ -92,7 +92,7 @@ class Manual(SetupCase):
         self.type(backend, f"{deploy} -- true")
 
         spare = self.add_machine(SPARE, with_nginx=True)
-        before = backend.root.file(CONFIGURATION).read_text()
+        before = backend.file(CONFIGURATION).read_text()
         self.carry_out(commands_of("high-availability.md", "Add a second balancer")[0], balancer)
         self.assertIn(f"through {spare.name}", self.type(backend, serve_there))
         backend.systemctl("stop", "scrimplb")
@@ -100,7 +100,7 @@ class Manual(SetupCase):
         balancer.root.run("nginx", "-s", "stop")
         backend.systemctl("start", "scrimplb")
         self.wait_for(f"through {spare.name}", lambda: backend.root.run(*serve_there.split()))
-        self.assertEqual(backend.root.file(CONFIGURATION).read_text(), before)
+        self.assertEqual(backend.file(CONFIGURATION).read_text(), before)
 
     def test_public_dns_copies_the_secret_and_proves_it(self) -> None:
         balancer = self.add_machine(BALANCER, with_nginx=True)
@@ -108,14 +108,14 @@ class Manual(SetupCase):
         self.assertIn('"token-file": "/etc/scrimplb/dns-token"',
                       self.type(balancer, f"{command} --print"))
         self.is_refused(balancer, command, "--dns-token-file")
-        with inside(balancer.name):
+        with balancer.network.enter():
             fake = self.enterContext(Cloudflare("127.0.0.1"))
         command = (f"scrimplb setup balancer --public-dns "
                    f"'cloudflare://{ZONE}/lb?endpoint={fake.url}&address={BALANCER}'")
-        balancer.root.file("/srv/token").write_text("another\n")
+        balancer.file("/srv/token").write_text("another\n")
         self.is_refused(balancer, f"{command} --dns-token-file /srv/token",
                         "Cloudflare answers 403")
-        balancer.root.file("/srv/token").write_text(TOKEN + "\r\n")
+        balancer.file("/srv/token").write_text(TOKEN + "\r\n")
         said = self.type(balancer, "scrimplb setup balancer --dns-token-file /srv/token")
         self.assertIn(f"added and removed a TXT record at _scrimplb.lb.{ZONE}", said)
         self.assertIn(f"visitors are sent to {BALANCER}", said)
@@ -129,11 +129,11 @@ class Manual(SetupCase):
         *nodes, application = files_of(section_of("configuration.md", "The packaged layout"))
         self.copy_key(balancer, backend)
         self.run_application(backend)
-        backend.root.file(f"{APPLICATIONS}/a.json").write_text(application)
-        balancer.root.file(f"{APPLICATIONS}/broken.json").write_text("{")
-        balancer.root.file("/etc/nginx/sites-enabled/default").unlink()
+        backend.file(f"{APPLICATIONS}/a.json").write_text(application)
+        balancer.file(f"{APPLICATIONS}/broken.json").write_text("{")
+        balancer.file("/etc/nginx/sites-enabled/default").unlink()
         for machine, text in zip((balancer, backend), nodes):
-            machine.root.file(CONFIGURATION).write_text(text)
+            machine.file(CONFIGURATION).write_text(text)
             machine.systemctl("restart", "scrimplb")
         self.wait_answered(balancer, "the shop")
 
@@ -143,7 +143,7 @@ class WrongTurns(SetupCase):
 
     def test_a_person_is_asked_about_containers_where_podman_is_installed(self) -> None:
         machine = self.add_machine(BALANCER, with_nginx=True)
-        machine.root.file("/usr/bin/podman").touch(exist_ok=False)  # The host's is hidden.
+        machine.file("/usr/bin/podman").touch(exist_ok=False)  # The host's is hidden.
         shown = at_terminal(machine, "scrimplb setup balancer", "n")
         self.assertIn("Serve the containers of Podman by their labels?", shown)
         self.assertIn("of Podman are not served", shown)
@@ -163,7 +163,7 @@ class WrongTurns(SetupCase):
         command += f" --address {BALANCER}"
         printed = self.type(machine, f"{command} --print 2>/dev/null")
         for port in (443, 9999):
-            with inside(machine.name), listen_on("0.0.0.0", port):
+            with machine.network.enter(), listen_on("0.0.0.0", port):
                 for flag in ("", "--dry-run"):
                     self.is_refused(machine, f"{command} {flag}", f"port {port} is used by python")
         preview = self.type(machine, f"{command} --dry-run")
@@ -172,7 +172,7 @@ class WrongTurns(SetupCase):
         self.type(machine, f"{command} --dry-run --print", status=2)
         self.assertEqual(machine.root.changes(), untouched)
 
-        site = machine.root.file("/etc/nginx/sites-available/default")
+        site = machine.file("/etc/nginx/sites-available/default")
         site.write_text(site.read_text() + "# Mine.\n")
         self.is_refused(machine, command, "sites-enabled/default", "take out default_server")
         site.write_text(site.read_text().replace(" default_server", ""))
@@ -182,23 +182,23 @@ class WrongTurns(SetupCase):
         set_firewall(machine, rules + " tcp dport { 80, 443 } accept;")
         starts = machine.log().count(" starts as ")
         self.assertIn("add 'udp dport 9999 accept'", self.type(machine, command))
-        self.assertEqual(machine.root.file(CONFIGURATION).read_text(), printed)
+        self.assertEqual(machine.file(CONFIGURATION).read_text(), printed)
         self.assertEqual(machine.log().count(" starts as "), starts, "no second restart")
         self.is_edited_and_set_up_again(machine)
 
-    def is_edited_and_set_up_again(self, machine: Machine) -> None:
+    def is_edited_and_set_up_again(self, machine: InstalledMachine) -> None:
         self.change(machine, lambda each: each.update({"node-name": "mine"}))
         self.type(machine, "scrimplb setup balancer")
         self.assertIn("mine (this node)", self.type(machine, "scrimplb members"))
-        edited = machine.root.file(CONFIGURATION).read_text()
+        edited = machine.file(CONFIGURATION).read_text()
         move = "scrimplb setup balancer --address 192.168.1.5"
         self.assertRegex(self.type(machine, move, status=1),
                          r"(?s)edited by hand.*--force.*\n\+.*192.168.1.5")
         self.is_refused(machine, "scrimplb setup backend", "is set up as a balancer", "--force")
-        self.assertEqual(machine.root.file(CONFIGURATION).read_text(), edited)
+        self.assertEqual(machine.file(CONFIGURATION).read_text(), edited)
         self.type(machine, f"{move} --force")
         self.assertRegex(self.type(machine, "scrimplb members"), r"mine .* 192.168.1.5")
-        self.assertEqual(machine.root.file(f"{CONFIGURATION}.before").read_text(), edited)
+        self.assertEqual(machine.file(f"{CONFIGURATION}.before").read_text(), edited)
 
     def test_a_machine_without_a_private_address(self) -> None:
         balancer = self.set_up_balancer("203.0.113.5")
@@ -212,7 +212,7 @@ class WrongTurns(SetupCase):
     def test_of_invitations(self) -> None:
         balancer, backend = self.set_up_balancer(), self.add_machine(BACKEND)
         expiring, invitation = self.invite(balancer, "--for 1s"), self.invite(balancer)
-        own_key = backend.root.file(KEYRING).read_text()
+        own_key = backend.file(KEYRING).read_text()
         join = "scrimplb setup backend"
         self.is_refused(backend, join, "an invitation is needed", "scrimplb invite")
         self.is_refused(backend, f"{join} {invitation[:-5]}", "a part of the invitation is missing")
@@ -223,10 +223,10 @@ class WrongTurns(SetupCase):
         block(balancer, "udp dport 9999")
         self.wait_for("expired", lambda: backend.root.run(*join.split(), "--print", expiring), 9)
         self.is_refused(backend, f"{join} {expiring}", "expired", "run `scrimplb invite`")
-        self.assertEqual(backend.root.file(KEYRING).read_text(), own_key)
+        self.assertEqual(backend.file(KEYRING).read_text(), own_key)
 
         wrapped = f"Use this:\r\n {invitation[:40]}\r\n {invitation[40:].upper()}\r\nAll the best"
-        backend.root.file("/root/mail").write_bytes(wrapped.encode("utf-16"))
+        backend.file("/root/mail").write_bytes(wrapped.encode("utf-16"))
         self.fails_with(backend, f"{join} file:/root/mail", "gossip is blocked", "open port 9999")
         block(balancer, "udp dport 1")
         self.assertIn("not needed", self.type(backend, f"SCRIMPLB_INVITATION={expiring} {join}"))
@@ -236,8 +236,8 @@ class WrongTurns(SetupCase):
         stranger = self.set_up_balancer(SPARE)
         self.is_refused(backend, f"echo {self.invite(stranger)} | {join}", "gossip key differs")
         self.assertIn(stranger.name, self.type(backend, f"{join} --force {self.invite(stranger)}"))
-        self.assertIn(balancer.root.file(KEYRING).read_text().strip(),
-                      backend.root.file(f"{KEYRING}.before").read_text())
+        self.assertIn(balancer.file(KEYRING).read_text().strip(),
+                      backend.file(f"{KEYRING}.before").read_text())
         self.copy_key(stranger, balancer)
         self.type(balancer, "scrimplb reload")
         self.is_refused(backend, f"{join} {invitation}", "does not know the invitation")
@@ -263,7 +263,7 @@ class WrongTurns(SetupCase):
                         one.name)
         self.is_refused(other, f"{SERVE} --protocol https", "speaks http")
         self.is_refused(other, f"scrimplb serve {DOMAIN}/api 8080", f"set {DOMAIN} paths /")
-        self.assertEqual(list(other.root.file(APPLICATIONS).iterdir()), [])
+        self.assertEqual(list(other.file(APPLICATIONS).iterdir()), [])
         set_firewall(other, "type filter hook input priority 0; iif eth0 tcp dport 8080 reject;")
         self.type(other, f"{SERVE} --timeout 3s", status=1)  # Although the other backend answers.
         self.fails_with(other, SERVE, "8080", "firewall")
@@ -281,14 +281,14 @@ class WrongTurns(SetupCase):
         self.assertIn("the api", self.visit(site=f"{DOMAIN}/api/x"))
         self.keeps_a_working_site(one)
 
-    def fails_with(self, machine: Machine, command: str, reason: str, remedy: str) -> None:
+    def fails_with(self, machine: InstalledMachine, command: str, reason: str, remedy: str) -> None:
         """A busy machine may need more than one timeout to find the reason."""
         command += " --timeout 1s"
         self.wait_for(reason, lambda: self.type(machine, command, status=1), 30)
         self.is_refused(machine, command, reason, remedy)
 
-    def keeps_a_working_site(self, machine: Machine) -> None:
-        file = machine.root.file(SITE_FILE)
+    def keeps_a_working_site(self, machine: InstalledMachine) -> None:
+        file = machine.file(SITE_FILE)
         before = file.read_text()
         self.is_refused(machine, f"scrimplb serve {DOMAIN} 8081 --timeout 1s", "port 8081")
         self.assertIn("restored", self.type(
@@ -306,7 +306,7 @@ class WrongTurns(SetupCase):
         self.assertNotIn("a-secret-value", difference)
         self.assertEqual(file.read_text(), edited)
         self.type(machine, f"scrimplb unserve {DOMAIN}")
-        self.assertEqual(machine.root.file(f"{SITE_FILE}.before").read_text(), edited)
+        self.assertEqual(machine.file(f"{SITE_FILE}.before").read_text(), edited)
 
 
 class ClusterOfFiles(SetupCase):

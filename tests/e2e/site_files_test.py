@@ -6,7 +6,7 @@ import subprocess
 import unittest
 
 from harness.case import WEB
-from harness.fleet import DEGRADED, FAILED, OFFICE, PATIENCE, WELL, Server, in_network
+from harness.fleet import DEGRADED, FAILED, OFFICE, PATIENCE, WELL, Server
 from harness.login import PATH, Login
 from harness.node import SCRIMPLB
 from harness.pages import section_of
@@ -25,7 +25,7 @@ class SiteFiles(Planning):
         super().setUp()
         self.lb = self.start_balancer(reload_interval="10ms")
         self.second = Server("second", "0.0.0.0", 8081)
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             self.second.start()
         self.addCleanup(self.second.stop)
 
@@ -149,7 +149,7 @@ class SiteFiles(Planning):
                       self.scrimplb(self.lb, "serve", OTHER, f"{b1.address}:8080", status=FAILED))
 
     def test_an_authentication_service_moves_only_to_a_port_that_rejects_strangers(self):
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             for port in (9091, 9092):
                 self.addCleanup(Login(self.lb.address, port).close)
         self.scrimplb(self.lb, "serve", OTHER, "9091", "--name", "sso")

@@ -12,16 +12,17 @@ import re
 import resource
 import socket
 import ssl
+import tempfile
 import threading
 import time
 import unittest
 
 from harness.homes import VPS, HomesCase
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.key_exchange import with_quick_key_exchange
+from harness.machines.qemu import SmallServer
 from harness.process import ROOT, run
 from harness.size import size
-from harness.small_server import SmallServer
 from harness.wait import wait_until
 
 GUEST = "10.0.0.1"
@@ -101,14 +102,16 @@ class SmallServerCase(HomesCase):
         print()
 
     def boot(self, prepare: str = "", address: str = GUEST) -> None:
-        self.guest = SmallServer(self, self.folder, address, self.debs, prepare)
+        disk = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.guest = SmallServer(disk, self.folder, address, self.debs, prepare)
+        self.addCleanup(self.guest.close)
         print("   ", *self.guest.run("uname -r; grep -E '(Mem|Swap)Total' /proc/meminfo").split())
 
     def tearDown(self) -> None:
         self.assertIn("oom_kill 0", self.guest.run("grep oom_kill /proc/vmstat"))
 
-    def serve_from(self, backend: Machine, site: str) -> Machine:
-        with inside(backend.name):
+    def serve_from(self, backend: InstalledMachine, site: str) -> InstalledMachine:
+        with backend.network.enter():
             listener = self.enterContext(socket.create_server(("", 8080), backlog=4096))
         self.addCleanup(listener.shutdown, socket.SHUT_RDWR)
         threading.Thread(target=accept_all, args=(listener,), daemon=True).start()
@@ -184,7 +187,7 @@ class TunnelBackend(TrackingCase):
     def test_a_tunnel_backend_after_the_suggested_fix_and_a_reboot(self) -> None:
         self.request_every = 1
         vps = self.set_up_balancer(VPS, flags="--tunnel")
-        run("ip", "-n", vps.name, "route", "replace", "default", "dev", "eth0")
+        vps.network.run("ip", "route", "replace", "default", "dev", "eth0")
         # This application closes every connection, so each visitor needs a new one in the tunnel.
         self.boot(f"{AS_BEFORE}; dpkg --purge scrimplb-nginx; echo 'server {{ listen "
                   "127.0.0.1:8080; keepalive_timeout 0; return 200; }' >/etc/nginx/conf.d/app.conf")
@@ -255,7 +258,7 @@ class OpenConnections(SmallServerCase):
         self.guest.run("systemd-run --unit sampler sh -c "
                        "'while sleep 0.1; do grep MemAvailable /proc/meminfo; done >/run/samples'")
         self.shop.systemctl("stop", "scrimplb")
-        self.shop.unplug()
+        self.shop.network.unplug()
         successor = self.serve_from(self.add_machine("10.0.0.4"), SHOP)
         wait_until(lambda: self.status_of(SHOP) == 200, 120, "the new backend is served", 0.5)
         self.report("after the backend's replacement")

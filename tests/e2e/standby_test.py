@@ -11,8 +11,9 @@ from typing import Any
 
 from harness.case import WEB
 from harness.fleet import (APPLICATION_PORT, DEGRADED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
-                           Balancer, FleetCase, Host, Visitors, in_network, site)
+                           Balancer, FleetCase, Host, Visitors, site)
 from harness.http_service import HttpService, Reply, Request
+from harness.machines.namespace import NamespaceMachine
 from harness.node import application
 from harness.pages import command_of, commands_of
 from harness.process import run
@@ -26,37 +27,10 @@ SETTLE_SECONDS = 11
 """A little more than a standby must be healthy before it replaces a missing primary."""
 
 
-class WiredHost(Host):
-    """A backend in a network namespace of its own, whose link the test can take down."""
-
-    def __init__(self, name: str, address: str, directory: str) -> None:
-        super().__init__(name, address, directory, "seeds.json")
-        with in_network():
-            self.network = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-        run("ip", "link", "add", name, "type", "veth", "peer", "name", "eth0",
-            "netns", f"/proc/{os.getpid()}/fd/{self.network}")
-        run("ip", "link", "set", name, "master", "machines", "up")
-        with in_network(self.network):
-            run("ip", "addr", "add", f"{address}/24", "dev", "eth0")
-            for device in ("eth0", "lo"):
-                run("ip", "link", "set", device, "up")
-
-    def start(self) -> None:
-        with in_network(self.network):
-            super().start()
-
-    def start_server(self) -> None:
-        with in_network(self.network):
-            self.server.start()
-
-    def set_link(self, state: str) -> None:
-        run("ip", "link", "set", self.name, state)
-
-
 class Restarter(HttpService):
     """Restarts an application on request, more slowly than its health check takes to fail."""
 
-    def __init__(self, host: WiredHost) -> None:
+    def __init__(self, host: Host) -> None:
         super().__init__("127.0.0.1")
         self._host = host
 
@@ -68,15 +42,15 @@ class Restarter(HttpService):
 
 
 class StandbyCase(FleetCase):
-    def wired(self, name: str, *applications: dict[str, Any]) -> WiredHost:
-        host = WiredHost(name, self._next_address(), self.directory)
-        self.addCleanup(os.close, host.network)
+    def wired(self, name: str, *applications: dict[str, Any]) -> Host:
+        """Returns a backend in its own network, which the test can unplug."""
+        host = Host(name, self._next_address(), self.directory, "seeds.json", NamespaceMachine)
         host.config["backend-config"] = {"applications": list(applications)}
         self.hosts.append(host)
         host.start()
         return host
 
-    def pair(self, *balancers: Balancer, **options: Any) -> tuple[WiredHost, WiredHost]:
+    def pair(self, *balancers: Balancer, **options: Any) -> tuple[Host, Host]:
         """Starts a primary with `options`, and a standby."""
         primary = self.wired("primary", site(**options))
         standby = self.wired("standby", site(standby=True))
@@ -148,7 +122,7 @@ class Commands(StandbyCase):
             self.wait_together()
             words = command.replace("shop.example.com", WEB).split()[1:]
             self.assertIn(str(APPLICATION_PORT), words)
-            with in_network(host.network):
+            with host.network.enter():
                 said = host.must(*words, "--config-file", host.node.config_path)
             hosts.append(host)
         primary, standby = hosts
@@ -270,13 +244,13 @@ class Long(StandbyCase):
         rule = ("add table ip cut; add chain ip cut input { type filter hook input priority 0; };"
                 f" add rule ip cut input ip saddr {balancers[0].address}"
                 f" tcp dport {APPLICATION_PORT} reject with tcp reset")
-        with in_network(primary.network):
+        with primary.network.enter():
             run("nft", rule)
         balancers[0].wait_answered_by(standby)
         balancers[1].wait_answered_by(standby)
         self.assertIn("because lb1 cannot use it", balancers[1].must("routes"))
         holds_for(lambda: balancers[1].get().backend == "standby", 5, "lb2 uses the standby")
-        with in_network(primary.network):
+        with primary.network.enter():
             run("nft", "delete table ip cut")
         for balancer in balancers:
             balancer.wait_answered_by(primary)
@@ -298,8 +272,8 @@ class Long(StandbyCase):
         balancer.wait_answer(503)
         self.assertEqual(standby.server.requests, [])
 
-    def measure(self, what: str, fail: Callable[[WiredHost], None],
-                repair: Callable[[WiredHost], None], others: int = 0) -> None:
+    def measure(self, what: str, fail: Callable[[Host], None],
+                repair: Callable[[Host], None], others: int = 0) -> None:
         """With the default health check. `others`: further applications of the primary."""
         balancer = self.balancer(failback_delay="1s", damping="0s")
         web = application("web", HTTPS_PORT, APPLICATION_PORT, [WEB])
@@ -324,8 +298,8 @@ class Long(StandbyCase):
 
     def test_the_standby_takes_over_from_a_killed_application(self) -> None:
         self.measure("the application is killed", lambda host: host.server.stop(),
-                     WiredHost.start_server)
+                     Host.start_server)
 
     def test_the_standby_takes_over_from_a_machine_that_has_most_applications(self) -> None:
-        self.measure("the machine vanishes", lambda host: host.set_link("down"),
-                     lambda host: host.set_link("up"), others=2)
+        self.measure("the machine vanishes", lambda host: host.network.unplug(),
+                     lambda host: host.network.plug_in(), others=2)

@@ -16,7 +16,7 @@ import unittest
 from harness import login
 from harness.case import WEB
 from harness.client import Response
-from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer, in_network
+from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer
 from harness.pages import command_of, commands_of
 from one_machine_test import OTHER, USAGE, OneMachine
 
@@ -296,7 +296,7 @@ class Guards(FolderCase):
         self.assert_withheld("/public", "/public.html", "/public/typo", "/public/typo.js")
 
     def test_the_open_paths_of_a_login_serve_no_other_file(self) -> None:
-        with in_network(self.lb.network):
+        with self.lb.network.enter():
             service = login.Login("127.0.0.1")
         self.addCleanup(service.close)
         self.change("serve", OTHER, str(service.server_port), "--name", "sso")

@@ -1,6 +1,5 @@
 """Damages each file that a node has stored. No guard may open, and no loss may be silent."""
 
-import contextlib
 import itertools
 import os
 import pathlib
@@ -10,7 +9,7 @@ import unittest
 
 from harness.capabilities import as_packaged
 from harness.case import WEB
-from harness.fleet import FAILED, OFFICE, PATIENCE, WELL, in_network, site
+from harness.fleet import FAILED, OFFICE, PATIENCE, WELL, site
 from harness.wait import wait_until
 from shared_options_test import PASSWORDS, SharedCase, login, user
 
@@ -80,7 +79,7 @@ class EveryFile(RevokedCase):
         """Returns what the node tells about its files."""
         before, logged = contents_of(state), len(host.node.log())
         self.b2.server.start()
-        with self.network_of(host):
+        with host.network.enter():
             host.node.start()
         wait_until(lambda: not host.node.alive or host.verb("members").returncode != FAILED,
                    PATIENCE, "the node runs or has ended")
@@ -95,9 +94,6 @@ class EveryFile(RevokedCase):
         if path.suffix == ".conf":
             said += host.verb("config", "render", path.stem).stderr
         return said + host.node.log()[logged:]
-
-    def network_of(self, host):
-        return in_network(host.network) if host is self.lb else contextlib.nullcontext()
 
     def check_files_of(self, host, expected):
         host.config["admin-listen"] = "127.0.0.1:9990"

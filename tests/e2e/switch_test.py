@@ -19,9 +19,9 @@ from harness.case import WEB
 from harness.client import Client
 from harness.deployment_load import CLOSED, MixedLoad
 from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer,
-                           Command, FleetCase, Host, Server, Visitors, in_network)
-from harness.machine import run
-from harness.process import Process
+                           Command, FleetCase, Host, Server, Visitors)
+from harness.machines.network import Network
+from harness.process import Process, run
 from harness.proxy import make_certificate, read
 from harness.wait import wait_until
 
@@ -40,12 +40,8 @@ class SwitchCase(FleetCase):
         """Its Server listens on port 8080."""
         return self.balancer("lb1", "seeds.json", self.folder_config("lb1"), **settings)
 
-    @staticmethod
-    def network_of(host: Host) -> contextlib.AbstractContextManager[None]:
-        return in_network(host.network) if isinstance(host, Balancer) else contextlib.nullcontext()
-
     def begin(self, host: Host, verb: str, *words: str) -> Command:
-        with self.network_of(host):
+        with host.network.enter():
             return self.command(host, verb, "--config-file", host.node.config_path, *words)
 
     def type(self, host: Host, *words: str, status: int = WELL) -> str:
@@ -56,7 +52,7 @@ class SwitchCase(FleetCase):
     def version(self, host: Host, port: int = 8081, status: int = 200, address: str = "") -> Server:
         server = Server(f"at {port}", address or host.address, port)
         server.status = status
-        with self.network_of(host):
+        with host.network.enter():
             server.start()
         self.addCleanup(server.stop)
         return server
@@ -202,11 +198,11 @@ class LongDrains(SwitchCase):
         self.assert_ends(switch, WELL, CAN_STOP)
 
 
-def alternate(case: SwitchCase, network: int | None, connect: Callable[[], socket.socket],
+def alternate(case: SwitchCase, network: Network | None, connect: Callable[[], socket.socket],
               count: int, switch_to: Callable[[int], None]) -> MixedLoad:
     """Starts a version, switches to it and kills the previous one, `count` times under load."""
     def start(number: int) -> Application:
-        with contextlib.nullcontext() if network is None else in_network(network):
+        with contextlib.nullcontext() if network is None else network.enter():
             version = Application(f"v{number}", "127.0.0.1", case.directory)
         case.addCleanup(version.stop)
         return version

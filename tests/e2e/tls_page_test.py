@@ -6,7 +6,6 @@ import unittest
 
 from harness.acme import Pebble
 from harness.dns_server import DnsServer
-from harness.installed import inside
 from harness.pages import command_of, commands_of, files_of, section_of
 from harness.proxy import make_certificate
 from harness.site_case import BACKEND, BALANCER, SiteCase
@@ -38,13 +37,13 @@ class TlsPage(SiteCase):
         return self.curl(f"curl {options} --max-time 10 --connect-to ::{BALANCER} {url}")
 
     def test_certbot_gets_a_certificate_that_the_balancer_serves(self):
-        folder = str(self.balancer.root.file("/tmp"))
-        with inside(self.balancer.name):
+        folder = str(self.balancer.file("/tmp"))
+        with self.balancer.network.enter():
             names = self.enterContext(DnsServer("127.0.0.1", folder))
             names.start("address=/shop.example/127.0.0.1")
             pebble = self.enterContext(Pebble(folder, *make_certificate(folder), 80, names.name))
-        self.balancer.root.file("/etc/letsencrypt").mkdir(exist_ok=True)
-        self.balancer.root.file("/etc/letsencrypt/cli.ini").write_text(
+        self.balancer.file("/etc/letsencrypt").mkdir(exist_ok=True)
+        self.balancer.file("/etc/letsencrypt/cli.ini").write_text(
             CERTBOT.format(url=pebble.url))
         self.carry_out(command_of("certificates.md", "certbot certonly"), self.balancer)
 
@@ -70,7 +69,7 @@ class TlsPage(SiteCase):
         self.carry_out(remove.replace("TOKEN", TOKEN), self.balancer)
         self.wait_for("301 Moved", lambda: self.ask(f"{place}/{TOKEN}"))
 
-        hook = self.balancer.root.file("/srv/hook")
+        hook = self.balancer.file("/srv/hook")
         hook.write_text(files_of(section_of("certificates.md", "Other ACME clients"), "sh")[0])
         hook.chmod(0o755)
         self.carry_out(f"/srv/hook deploy_challenge shop.example {TOKEN} {ANSWER}", self.balancer)

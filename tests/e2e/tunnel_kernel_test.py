@@ -5,11 +5,12 @@ the checks that run in the guest."""
 import json
 import os
 import pathlib
+import shlex
 import tempfile
 import unittest
 
-from harness.guest import find_kernel, run_in_guest
 from harness.installed import InstalledCase
+from harness.machines.qemu import KernelGuest, find_kernel
 
 
 class Tunnel(unittest.TestCase):
@@ -23,12 +24,15 @@ class Tunnel(unittest.TestCase):
             if "scrimplb-nginx" in packages:
                 root.run("make-ssl-cert", "generate-default-snakeoil")
             layers.append((packages, root.freeze()))
-        console = run_in_guest(kernel, [
-            "env", f"SCRIMP_LAYERS={json.dumps(layers)}", "python3", "-m", "unittest", "-v",
-            "harness.kernel_tunnel.KernelTunnel"], InstalledCase.folder, 1200)
-        print(kernel.name, console, sep="\n")
+        guest = KernelGuest(kernel, InstalledCase.folder, 1200)
+        self.addCleanup(guest.close)
+        # The console shows how far a hung guest got.
+        output = guest.run(f"set -o pipefail; SCRIMP_LAYERS={shlex.quote(json.dumps(layers))} "
+                           "python3 -m unittest -v harness.kernel_tunnel.KernelTunnel 2>&1 |"
+                           "tee /dev/console")
+        print(kernel.name, guest.log(), sep="\n")
         # unittest also exits with 0 if it skipped the test.
-        self.assertRegex(console, r"\nRan 1 test in .*\n\nOK\n")
+        self.assertRegex(output, r"\nRan 1 test in .*\n\nOK$")
 
 
 class GuestFailures(unittest.TestCase):
@@ -40,16 +44,17 @@ class GuestFailures(unittest.TestCase):
         damaged = self.folder / self.kernel.name
         damaged.write_text("not a kernel")
         with self.assertRaisesRegex(AssertionError, r"(?s)before the guest reported.*qemu"):
-            run_in_guest(damaged, ["true"], self.folder, 120)
+            KernelGuest(damaged, self.folder, 120)
 
     def test_a_guest_that_does_not_report_fails_the_test(self) -> None:
         with self.assertRaisesRegex(AssertionError, "did not report within 1 s"):
-            run_in_guest(self.kernel, ["sleep", "infinity"], self.folder, 1)
+            KernelGuest(self.kernel, self.folder, 1)
 
     def test_a_failed_command_fails_the_test_with_its_output(self) -> None:
-        with self.assertRaisesRegex(AssertionError, r"(?s)failed with status 3.*\ndevices: lo\n"):
-            run_in_guest(self.kernel, ["sh", "-c", "echo devices: $(ls /sys/class/net); exit 3"],
-                         self.folder, 240)
+        guest = KernelGuest(self.kernel, self.folder, 240)
+        self.addCleanup(guest.close)
+        with self.assertRaisesRegex(AssertionError, r"status 3\ndevices: lo\n"):
+            guest.run("echo devices: $(ls /sys/class/net); exit 3")
 
 
 if __name__ == "__main__":

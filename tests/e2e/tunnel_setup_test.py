@@ -14,10 +14,9 @@ from harness.browser import DRIVER, Browser
 from harness.deployment_load import CLOSED, MixedLoad
 from harness.forward import Forward
 from harness.homes import VPS, HomesCase
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
 from harness.pages import blocks_of, command_of, files_of, section_of
 from harness.released import RELEASES, released_program
-from harness.root import run
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
 
@@ -25,7 +24,7 @@ PHOTOS = "photos.example.com"
 
 
 class TunnelCase(HomesCase):
-    def add_served_home(self, vps: Machine, number: int = 1) -> Machine:
+    def add_served_home(self, vps: InstalledMachine, number: int = 1) -> InstalledMachine:
         """By the page's commands. Its LAN has the addresses of the balancer's private network."""
         _, join, serve = blocks_of("tunnel.md", "Set up the tunnel")[0]
         home = self.add_home(number, lan="10.0.0")
@@ -35,7 +34,7 @@ class TunnelCase(HomesCase):
         self.assertIn(shown.partition(" through ")[0], self.type(home, serve))
         return home
 
-    def address_in_tunnel(self, machine: Machine) -> str:
+    def address_in_tunnel(self, machine: InstalledMachine) -> str:
         status = machine.root.try_run("scrimplb", "status", "--format", "json").stdout
         return str(json.loads(status)["tunnel"]["address"])
 
@@ -65,7 +64,7 @@ class Short(TunnelCase):
         self.assertEqual(set(answers), {"answered by the shop"})
 
         later = self.set_up_backend(vps, "10.0.0.7")
-        self.assertNotIn("tunnel", later.root.file(CONFIGURATION).read_text())
+        self.assertNotIn("tunnel", later.file(CONFIGURATION).read_text())
         self.run_application(home, "private", port=8081, name="private")
         address = self.address_in_tunnel(home)
         self.assertIn("curl: (28)", self.print_of(f"curl -m 1 http://{address}:8081/", vps))
@@ -147,9 +146,9 @@ class Long(TunnelCase):
     def test_a_device_at_home_keeps_its_port_and_ipv6_is_refused(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         home = self.add_served_home(vps)
-        with inside(self.machines[f"router of {home.name}"].name):
+        with self.machines[f"router of {home.name}"].network.enter():
             self.addCleanup(Application("the router", "10.0.0.1", self.folder, 5000).stop)
-        run("ip", "netns", "exec", home.name, "sysctl", "net.ipv4.ip_forward=0")
+        home.network.run("sysctl", "net.ipv4.ip_forward=0")
         serve = "scrimplb serve nas.example.com 10.0.0.1:5000"
         self.type(home, f"{serve} --timeout 5s", 1)
         self.wait_for("net.ipv4.ip_forward=1",
@@ -181,10 +180,10 @@ class Long(TunnelCase):
                           if "kept" not in cause or "status" in cause], [])
 
     @staticmethod
-    def connect(vps: Machine) -> socket.socket:
+    def connect(vps: InstalledMachine) -> socket.socket:
         context = ssl.create_default_context()
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        with inside(vps.name):
+        with vps.network.enter():
             connection = socket.create_connection((VPS, 443), timeout=30)
         return context.wrap_socket(connection, server_hostname=PHOTOS)
 
@@ -207,14 +206,14 @@ class Long(TunnelCase):
     def test_large_datagrams_reach_only_a_served_port(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         home = self.add_served_home(vps)
-        with inside(home.name):
+        with home.network.enter():
             served = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
             private = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
-        with inside(vps.name):
+        with vps.network.enter():
             client = self.enterContext(socket.socket(type=socket.SOCK_DGRAM))
         served.bind(("127.0.0.1", 5300))
         private.bind(("0.0.0.0", 5301))
-        home.root.file("/etc/scrimplb/applications.d/echo.json").write_text(json.dumps({
+        home.file("/etc/scrimplb/applications.d/echo.json").write_text(json.dumps({
             "domains": ["echo.example.com"], "protocol": "udp", "listen-port": 5300,
             "application-host": "127.0.0.1", "application-port": 5300}))
         self.wait_for("61001 : 127.0.0.1 . 5300",
@@ -233,7 +232,7 @@ class Long(TunnelCase):
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         home = self.add_served_home(vps)
         browser = self.enterContext(Browser())
-        forward = self.enterContext(Forward(str(vps.root.file("/run/scrimplb/admin.sock"))))
+        forward = self.enterContext(Forward(str(vps.file("/run/scrimplb/admin.sock"))))
         browser.open(forward.url)
         browser.wait_text("connected", "#members")
         self.type(home, "ip link set eth0 down")
@@ -300,7 +299,7 @@ class Long(TunnelCase):
         vps = self.set_up_balancer(BALANCER, VPS, flags="--tunnel")
         self.add_served_home(vps)
         old = self.add_bare_machine("10.0.0.6", packages=("scrimplb",))
-        shutil.copy(released_program(RELEASES[-1]), old.root.file("/usr/bin/scrimplb"))
+        shutil.copy(released_program(RELEASES[-1]), old.file("/usr/bin/scrimplb"))
         self.run_application(old)
         self.type(old, f"scrimplb setup backend {self.invite(vps)}")
         self.type(old, f"scrimplb serve {DOMAIN} 8080")
@@ -324,9 +323,9 @@ class Long(TunnelCase):
         self.wait_for("mtu 1180", lambda: self.type(cloud, "ip link show scrimplb0"))
 
         self.type(near, f"scrimplb serve {DOMAIN} 8080")
-        near.root.file("/var/lib/scrimplb/tunnel.json").write_text("{cut off")
+        near.file("/var/lib/scrimplb/tunnel.json").write_text("{cut off")
         self.type(near, force)
-        self.assertEqual(near.root.file("/var/lib/scrimplb/tunnel.json.damaged").read_text(),
+        self.assertEqual(near.file("/var/lib/scrimplb/tunnel.json.damaged").read_text(),
                          "{cut off")
         self.wait_for(f"{self.address_in_tunnel(near)}:8080",
                       lambda: cloud.root.run("scrimplb", "routes", "--format", "json"))

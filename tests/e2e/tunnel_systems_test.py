@@ -9,10 +9,10 @@ from functools import partial
 
 from harness.application import Application
 from harness.homes import VPS
-from harness.installed import Machine, inside
+from harness.installed import InstalledMachine
+from harness.machines.network import Network
 from harness.pages import command_of
 from harness.released import PROGRAMS, released_program
-from harness.root import run
 from tunnel_setup_test import PHOTOS, TunnelCase
 
 NAME = "vps.example.com"
@@ -69,19 +69,19 @@ DOCKER_TABLE = """table ip docker-bridges {
 moby/moby lists them."""
 
 
-def add_program(machine: Machine, name: str, script: str) -> None:
-    path = machine.root.file(f"/usr/local/bin/{name}")
+def add_program(machine: InstalledMachine, name: str, script: str) -> None:
+    path = machine.file(f"/usr/local/bin/{name}")
     path.write_text(script)
     path.chmod(0o755)
 
 
-def set_dns(address: str, *machines: Machine) -> None:
+def set_dns(address: str, *machines: InstalledMachine) -> None:
     """An empty address makes the lookup fail. No name server is asked."""
     for machine in machines:
-        machine.root.file("/etc/nsswitch.conf").write_text(
+        machine.file("/etc/nsswitch.conf").write_text(
             "passwd: files\ngroup: files\nhosts: files\n")
         record = f"{address} {NAME}\n" if address else ""
-        machine.root.file("/etc/hosts").write_text(f"127.0.0.1 localhost\n{record}")
+        machine.file("/etc/hosts").write_text(f"127.0.0.1 localhost\n{record}")
 
 
 class Short(TunnelCase):
@@ -105,11 +105,11 @@ class Short(TunnelCase):
                             "udp dport 51820 @th,64,8 1 drop; }; }")
         vps.systemctl("restart", "scrimplb-tunnel")
         self.wait_for("the photos", photos)
-        self.assertFalse(vps.root.file("/run/scrimplb-tunnel.json").exists())
+        self.assertFalse(vps.file("/run/scrimplb-tunnel.json").exists())
 
 
 class Long(TunnelCase):
-    def set_up_named_balancer(self) -> Machine:
+    def set_up_named_balancer(self) -> InstalledMachine:
         vps = self.add_machine(VPS, with_nginx=True)
         command = command_of("tunnel.md", "scrimplb setup balancer --tunnel-endpoint vps.example")
         set_dns("", vps)
@@ -118,7 +118,7 @@ class Long(TunnelCase):
         self.assertIn(f"is up at {VPS}:51820", self.type(vps, command))
         return vps
 
-    def wait_endpoint(self, home: Machine, address: str) -> None:
+    def wait_endpoint(self, home: InstalledMachine, address: str) -> None:
         self.wait_for(f"{address}:51820", lambda: home.root.run("wg", "show", "scrimplb0",
                                                                 "endpoints"))
 
@@ -135,15 +135,15 @@ class Long(TunnelCase):
         set_dns(wrong.address, home)
         self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {MOVED}/24 dev eth0")
         self.wait_endpoint(home, wrong.address)
-        self.assertNotIn(wrong.address, home.root.file(STATE).read_text())
+        self.assertNotIn(wrong.address, home.file(STATE).read_text())
         set_dns(MOVED, home)
         self.wait_for("the photos", partial(self.visit, MOVED, PHOTOS))
-        self.wait_for(MOVED, home.root.file(STATE).read_text)
-        self.assertEqual(json.loads(home.root.file(STATE).read_text())["version"], 1)
+        self.wait_for(MOVED, home.file(STATE).read_text)
+        self.assertEqual(json.loads(home.file(STATE).read_text())["version"], 1)
 
         set_dns("", home)
         home.systemctl("stop", "scrimplb", "scrimplb-tunnel")
-        home.root.file("/run/scrimplb-tunnel.json").unlink()  # A reboot empties /run.
+        home.file("/run/scrimplb-tunnel.json").unlink()  # A reboot empties /run.
         home.systemctl("start", "scrimplb-tunnel", "scrimplb")
         self.wait_endpoint(home, MOVED)
         self.wait_for("the photos", partial(self.visit, MOVED, PHOTOS))
@@ -155,7 +155,7 @@ class Long(TunnelCase):
         self.wait_endpoint(late, MOVED)
         self.assertIn(f"is up at {MOVED}:51820", self.type(vps, "scrimplb setup balancer"))
         self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {MOVED}")
-        self.assertNotIn(NAME, vps.root.file("/etc/scrimplb/scrimp.json").read_text())
+        self.assertNotIn(NAME, vps.file("/etc/scrimplb/scrimp.json").read_text())
 
     def test_a_home_of_version_0_2_joins_and_learns_the_name_after_its_upgrade(self) -> None:
         vps = self.set_up_named_balancer()
@@ -163,18 +163,18 @@ class Long(TunnelCase):
         set_dns("", home)
         old = released_program("7391f01e", (*PROGRAMS, "scrimplb-tunnel"))
         self.type(home, "mv /usr/bin/scrimplb /srv; mv /usr/lib/scrimplb/scrimplb-tunnel /srv")
-        shutil.copy(old, home.root.file("/usr/bin"))
-        shutil.copy(f"{old}-tunnel", home.root.file("/usr/lib/scrimplb"))
+        shutil.copy(old, home.file("/usr/bin"))
+        shutil.copy(f"{old}-tunnel", home.file("/usr/lib/scrimplb"))
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
         self.type(home, f"scrimplb serve {PHOTOS} 2283")
-        self.assertNotIn(NAME, home.root.file(STATE).read_text())
+        self.assertNotIn(NAME, home.file(STATE).read_text())
 
         # An upgrade restarts the node, and leaves the old helper running.
         self.type(home, "mv /srv/scrimplb /usr/bin/scrimplb")
         home.systemctl("restart", "scrimplb")
-        self.wait_for(NAME, home.root.file(STATE).read_text)
-        self.assertFalse(home.root.file(f"{STATE}.damaged").exists())
+        self.wait_for(NAME, home.file(STATE).read_text)
+        self.assertFalse(home.file(f"{STATE}.damaged").exists())
         set_dns(MOVED, home)
         self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {MOVED}/24 dev eth0")
         self.wait_for("the photos", partial(self.visit, MOVED, PHOTOS))
@@ -202,18 +202,18 @@ class Long(TunnelCase):
             visitor.join()
         self.assertNotIn("503", statuses)
 
-    def add_container(self, home: Machine) -> None:
+    def add_container(self, home: InstalledMachine) -> None:
         """A network namespace at 172.17.0.2 behind `docker0`, with an application on port 80."""
-        container = f"{home.name}-container"
-        self.add_network(container)
-        run("ip", "link", "add", "docker0", "netns", home.name, "type", "veth", "peer", "name",
-            "eth0", "netns", container)
-        for network, device, number in ((home.name, "docker0", 1), (container, "eth0", 2)):
-            run("ip", "-n", network, "addr", "add", f"172.17.0.{number}/16", "dev", device)
-            run("ip", "-n", network, "link", "set", device, "up")
-        run("ip", "-n", container, "route", "add", "default", "via", "172.17.0.1")
+        container = Network.create()
+        self.addCleanup(container.close)
+        home.network.run("ip", "link", "add", "docker0", "type", "veth", "peer", "name", "eth0",
+                         "netns", container.path)
+        for network, device, number in ((home.network, "docker0", 1), (container, "eth0", 2)):
+            network.add_address(f"172.17.0.{number}/16", device)
+            network.run("ip", "link", "set", device, "up")
+        container.run("ip", "route", "add", "default", "via", "172.17.0.1")
         home.root.run("sysctl", "net.ipv4.ip_forward=1")
-        with inside(container):
+        with container.enter():
             self.addCleanup(Application("the wiki", "172.17.0.2", self.folder, 80).stop)
 
     def test_requests_pass_the_nftables_backend_of_docker(self) -> None:

@@ -12,8 +12,9 @@ import threading
 import unittest
 
 from harness.authority import Authority
-from harness.booted import BootedCase, BootedMachine
+from harness.booted import BootedCase
 from harness.fleet import VISITOR
+from harness.machines.systemd import SystemdMachine
 from harness.mail_server import MailServer
 from harness.pages import command_of, commands_of, files_of, section_of
 from harness.problems import wait_codes, wait_only
@@ -71,16 +72,16 @@ COMMANDS = ("status", "status loop.scrimp.test", "ls", "events", "members", "rou
             "explain loop.scrimp.test", "config history", "set loop.scrimp.test", "reload")
 
 
-def respond(machine: BootedMachine, port: int, pages: dict) -> None:
+def respond(machine: SystemdMachine, port: int, pages: dict) -> None:
     machine.file("/srv/new").write_text(json.dumps(pages))
     machine.file("/srv/new").rename(machine.file(f"/srv/{port}"))
 
 
-def status_of(machine: BootedMachine) -> dict:
+def status_of(machine: SystemdMachine) -> dict:
     return json.loads(machine.try_run("scrimplb status --format json").stdout)
 
 
-def troubled(machine: BootedMachine) -> dict[str, dict]:
+def troubled(machine: SystemdMachine) -> dict[str, dict]:
     return {site["application"]: site for site in status_of(machine)["sites"]["troubled"]}
 
 
@@ -169,7 +170,7 @@ class Verdicts(BootedCase):
 
 
 class Recipes(BootedCase):
-    def stand_in(self, lb: BootedMachine, *domains: str) -> ssl.SSLContext:
+    def stand_in(self, lb: SystemdMachine, *domains: str) -> ssl.SSLContext:
         """Makes the balancer find and trust this test under the domains."""
         authority = Authority(self.folder, "/dev/null")
         pem = self.folder / "stand-in.pem"

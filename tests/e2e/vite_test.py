@@ -8,7 +8,6 @@ import tempfile
 import unittest
 
 from harness.browser import Browser
-from harness.fleet import in_network
 from one_machine_test import OneMachine
 
 VITE = "vite@6.3.5"
@@ -55,7 +54,7 @@ class ViteBuild(OneMachine):
                   "Cache-Control=public, max-age=31536000, immutable")
         balancer.wait_for_old_workers()
         script = next((self.builds / "v2/assets").glob("index-*.js")).name
-        with in_network(balancer.network), Browser() as browser:
+        with balancer.network.enter(), Browser() as browser:
             browser.open(f"http://{SITE}/")
             # The browser must not keep this 404, since the next build has the script.
             self.assertEqual(browser.run("return fetch(arguments[0]).then((r) => r.status)",

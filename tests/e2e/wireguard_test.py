@@ -4,7 +4,7 @@ goes on beside ours. Where the kernel has no WireGuard, wg-quick starts wireguar
 import unittest
 
 from harness.homes import VPS, HomesCase
-from harness.installed import Machine
+from harness.installed import InstalledMachine
 from harness.setup_case import at_terminal
 from harness.site_case import DOMAIN
 
@@ -22,8 +22,8 @@ AllowedIPs = {address}/32
 
 
 class TunnelByHand(HomesCase):
-    def start_tunnel(self, machine: Machine, configuration: str) -> None:
-        machine.root.file("/etc/wireguard/wg0.conf").write_text(configuration)
+    def start_tunnel(self, machine: InstalledMachine, configuration: str) -> None:
+        machine.file("/etc/wireguard/wg0.conf").write_text(configuration)
         self.type(machine, "wg-quick up wg0")
         self.addCleanup(self.type, machine, "wg-quick down wg0")
 

@@ -8,6 +8,7 @@ nginx's own log (reloads), from /proc (memory), and by one memberlist push/pull 
 
     process      a child that never outlives us
     network      loopback addresses and free ports, and a network of our own with cuts in it
+    machines     machines of four kinds with one interface, and the networks between them
     wait         polling until something holds
     nginx        the private nginx; haproxy and caddy, with the same face, take its place
     application  an HTTP application that says who it is

@@ -13,7 +13,7 @@ from typing import Any, Callable
 from .aws_account import DOMAIN, ELASTIC_IP, FIXTURES, INTERNET, AccountCase, decode_user_data
 from .aws_gateway import Gateway, MemberMetadata
 from .aws_scaling import IN_SERVICE, Member, Scaling
-from .aws_vpc import Instance, Vpc
+from .aws_vpc import Vpc
 from .http_service import HttpService, Reply, Request
 from .load import Load
 from .node import SCRIMPLB
@@ -127,7 +127,7 @@ class CloudCase(AccountCase):
         member.address = (self.balancer_address if subnet == "public" else
                           str(hosts[5 + len(self.scaling.launched)]))
         has_tags = template["MetadataOptions"].get("InstanceMetadataTags") == "enabled"
-        with self.vpc.enter():
+        with self.vpc.router.enter():
             server = self.enterContext(MemberMetadata(str(hosts[1]), member, has_tags))
         self.vpc.route_metadata(member.address, f"{server.address}:{server.port}")
         self.boot(member, subnet, template["UserData"], {
@@ -138,11 +138,13 @@ class CloudCase(AccountCase):
 
     def boot(self, member: Member, subnet: str, user_data: str, files: dict[str, str]) -> None:
         """Does the work of cloud-init, which runs only in aws_nano_test.py."""
-        machine = Instance(self, self.vpc, member.id, subnet, member.address, files | {
+        machine = self.vpc.add_instance(member.id, subnet, member.address, files | {
             "etc/cloud/cloud-init.disabled": "", "var/lib/cloud/data/instance-id": member.id,
             "var/lib/cloud/user-data": decode_user_data(user_data)})
         machine.boot()
-        machine.run("bash /var/lib/cloud/user-data")
+        machine.run("rm -f /etc/apt/sources.list /etc/apt/sources.list.d/debian.sources "
+                    "/etc/apt/apt.conf.d/99mmdebstrap")
+        machine.run("env -i PATH=$PATH bash /var/lib/cloud/user-data")
         member.machine = machine
 
     def apply(self, status: int = 0, **variables: Any) -> str:
@@ -159,7 +161,7 @@ class CloudCase(AccountCase):
 
     def print_journals(self) -> None:
         for member in self.scaling.launched:
-            if member.machine and member.machine.is_on():
+            if member.machine and member.machine.is_on:
                 print(f"== {member}\n{member.machine.journal('scrimplb*')[-6000:]}",
                       file=sys.stderr)
 

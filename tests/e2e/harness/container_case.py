@@ -11,19 +11,20 @@ from .capabilities import as_packaged
 from .client import Response
 from .cluster import Cluster
 from .containers import Engine
-from .machine import BRIDGE, Machine, make_network
+from .machines.namespace import NamespaceMachine
+from .machines.network import SWITCH_ADDRESS, make_switch
 from .network import network_for_module
 from .node import SCRIMPLB, Node, scrimplb
 from .process import Process
 from .wait import wait_until
 
 WATCHER = os.path.join(os.path.dirname(SCRIMPLB), "scrimplb-containers")
-BALANCER = BRIDGE.partition("/")[0]
+BALANCER = SWITCH_ADDRESS
 
 
 def set_up_network() -> None:
     network_for_module()
-    make_network()
+    make_switch(SWITCH_ADDRESS)
 
 
 class Host:
@@ -37,9 +38,9 @@ class Host:
         self.node = cluster.balancer
         enter = []
         if address:
-            self.machine = Machine(name, cluster.directory, [address])
-            case.addClassCleanup(self.machine.remove)
-            enter = self.machine.enter_network
+            self.machine = NamespaceMachine(name, cluster.directory, address)
+            case.addClassCleanup(self.machine.close)
+            enter = self.machine.network.command()
             self.node = Node(name, cluster.directory,
                              {**cluster.node_config(name, BALANCER), "bind-address": address})
         self.node.config["backend-config"] = {"application-config-dir": str(folder)}

@@ -17,7 +17,8 @@ import unittest
 from .acme import Pebble
 from .containers import Engine
 from .dns_server import DnsServer
-from .machine import Machine, make_network
+from .machines.namespace import NamespaceMachine
+from .machines.network import SWITCH_ADDRESS, make_switch
 from .network import network_for_module
 from .node import SCRIMPLB
 from .process import ROOT, Process, run, try_run
@@ -41,9 +42,7 @@ http {{ server {{
 
 def set_up_internet():
     network_for_module()
-    make_network()
-    run("ip", "link", "set", "machines", "address", "02:00:00:00:00:01")
-    run("ip", "address", "add", f"{INTERNET}/24", "dev", "machines")
+    make_switch(SWITCH_ADDRESS, INTERNET)
 
 
 class ComposeHost:
@@ -51,10 +50,10 @@ class ComposeHost:
 
     def __init__(self, case, name, address, file, gateway=INTERNET):
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=case.folder))
-        self.machine = Machine(name, self.folder, [address])
-        case.addCleanup(self.machine.remove)
-        run(*self.machine.enter_network, "ip", "route", "add", "default", "via", gateway)
-        self.engine = Engine(self.folder / "e", self.machine.enter_network)
+        self.machine = NamespaceMachine(name, self.folder, address)
+        case.addCleanup(self.machine.close)
+        self.machine.network.run("ip", "route", "add", "default", "via", gateway)
+        self.engine = Engine(self.folder / "e", self.machine.network.command())
         case.addCleanup(self.engine.close)
         if "SCRIMP_IMAGE" in os.environ:
             self.engine("load", "--input", os.environ["SCRIMP_IMAGE"])
@@ -140,13 +139,12 @@ class ComposeCase(unittest.TestCase):
 
     def add_home(self, file):
         """Returns a host behind a router with NAT."""
-        router = Machine("router", tempfile.mkdtemp(dir=self.folder),
-                         ["203.0.113.101", "192.168.1.1"])
-        self.addCleanup(router.remove)
-        run(*router.enter_network, "sysctl", "net.ipv4.ip_forward=1",
-            "net.ipv4.conf.all.send_redirects=0", "net.ipv4.conf.eth0.send_redirects=0")
-        run(*router.enter_network, "nft", "table ip nat { chain out { type nat hook postrouting "
-            "priority srcnat; ip saddr 192.168.1.0/24 masquerade random; }; }")
+        router = NamespaceMachine("router", tempfile.mkdtemp(dir=self.folder),
+                                  "203.0.113.101", "192.168.1.1")
+        self.addCleanup(router.close)
+        router.run("sysctl net.ipv4.ip_forward=1 net.ipv4.conf.{all,eth0}.send_redirects=0")
+        router.network.run("nft", "table ip nat { chain out { type nat hook postrouting "
+                           "priority srcnat; ip saddr 192.168.1.0/24 masquerade random; }; }")
         return ComposeHost(self, "home", "192.168.1.10", file, "192.168.1.1")
 
     def visit(self, name, address=VPS, enter=()):

@@ -5,7 +5,6 @@ listen on port 443, and visitors come from another address than the balancer's.
 """
 
 import contextlib
-import ctypes
 import http.server
 import json
 import os
@@ -17,17 +16,19 @@ import tempfile
 import threading
 import time
 import unittest
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any
 
 from . import socket_client
 from .case import LOG_LINES_SHOWN, WEB
 from .client import Client, Response
 from .cluster import ENGINES
-from .machine import make_network, run
+from .machines.namespace import NamespaceMachine
+from .machines.network import SWITCH, SWITCH_ADDRESS, make_switch, new_network
+from .machines.process import ProcessMachine
 from .network import PrivateNetwork
 from .node import SCRIMPLB, Node, application, scrimplb
-from .process import Process
+from .process import Process, run
 from .proxy import read
 from .wait import join, wait_until
 
@@ -39,15 +40,12 @@ PATIENCE = 60
 WELL, FAILED, DEGRADED = 0, 1, 3
 """Exit statuses of the verbs."""
 
-VISITOR, OFFICE = "10.0.0.254", "10.0.0.253"
+VISITOR, OFFICE = SWITCH_ADDRESS, "10.0.0.253"
 HTTPS_PORT, APPLICATION_PORT = 443, 8080
 
 QUICK_CHECK = {"interval": "1s", "timeout": "1s", "rise": 1, "fall": 2}
 
 ENGINE = os.environ.get("SCRIMP_ENGINE", "nginx")
-
-_CLONE_NEWNET = 0x40000000
-_libc = ctypes.CDLL(None, use_errno=True)
 
 
 def site(name: str = "web", domain: str = WEB, **options: Any) -> Json:
@@ -58,25 +56,6 @@ def site(name: str = "web", domain: str = WEB, **options: Any) -> Json:
 
 def _dashed(options: Json) -> Json:
     return {key.replace("_", "-"): value for key, value in options.items()}
-
-
-def _this_network() -> int:
-    return os.open("/proc/thread-self/ns/net", os.O_RDONLY)
-
-
-@contextlib.contextmanager
-def in_network(network: int | None = None) -> Iterator[None]:
-    """What this thread opens and starts meanwhile is in that network; by default in a new one."""
-    before = _this_network()
-    try:
-        if _libc.unshare(_CLONE_NEWNET) if network is None else _libc.setns(network, _CLONE_NEWNET):
-            raise unittest.SkipTest(f"a network of our own: {os.strerror(ctypes.get_errno())}")
-        try:
-            yield
-        finally:
-            _libc.setns(before, _CLONE_NEWNET)
-    finally:
-        os.close(before)
 
 
 class Server:
@@ -179,9 +158,12 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 class Host:
     """A machine with a node, and with a server for all its applications."""
 
-    def __init__(self, name: str, address: str, directory: str, seeds: str) -> None:
+    def __init__(self, name: str, address: str, directory: str, seeds: str,
+                 kind: type[ProcessMachine] = ProcessMachine) -> None:
         self.name = name
         self.address = address
+        self.machine = kind(name, directory, address)
+        self.network = self.machine.network
         self.server = Server(name, address)
         state = os.path.join(directory, f"state-{name}")
         os.mkdir(state)
@@ -194,9 +176,14 @@ class Host:
     def start(self) -> None:
         """Returns when the node answers verbs."""
         if "backend-config" in self.config:
-            self.server.start()
-        self.node.start()
+            self.start_server()
+        with self.network.enter():
+            self.node.start()
         wait_until(self.status, PATIENCE, f"{self.name} answers")
+
+    def start_server(self) -> None:
+        with self.network.enter():
+            self.server.start()
 
     def stop(self) -> None:
         """In order: the node leaves, then the application ends."""
@@ -276,17 +263,9 @@ class Host:
 
 class Balancer(Host):
     def __init__(self, name: str, address: str, directory: str, seeds: str, settings: Json) -> None:
-        super().__init__(name, address, directory, seeds)
-        with in_network():
-            self.network = _this_network()
-        run("ip", "link", "add", name, "type", "veth", "peer", "name", "eth0",
-            "netns", f"/proc/{os.getpid()}/fd/{self.network}")
-        run("ip", "link", "set", name, "master", "machines", "up")
-        with in_network(self.network):
-            run("ip", "addr", "add", f"{address}/24", "dev", "eth0")
-            for device in ("eth0", "lo"):
-                run("ip", "link", "set", device, "up")
-            if ENGINE == "caddy":
+        super().__init__(name, address, directory, seeds, NamespaceMachine)
+        if ENGINE == "caddy":
+            with self.network.enter():
                 PrivateNetwork.hand_connections_on()
         self.proxy = proxy = ENGINES[ENGINE](os.path.join(directory, name), 1)
         self.settings: Json = {
@@ -300,16 +279,8 @@ class Balancer(Host):
                          for source in (VISITOR, OFFICE)}
 
     def start_proxy(self) -> None:
-        with in_network(self.network):
+        with self.network.enter():
             self.proxy.start()
-
-    def start_server(self) -> None:
-        with in_network(self.network):
-            self.server.start()
-
-    def start(self) -> None:
-        with in_network(self.network):
-            super().start()
 
     def get(self, domain: str = WEB, path: str = "/", source: str = VISITOR,
             **options: Any) -> Response:
@@ -383,12 +354,8 @@ class FleetCase(unittest.TestCase):
     _logs: list[tuple[str, list[str]]] = []
 
     def setUp(self) -> None:
-        self.enterContext(in_network())
-        run("ip", "link", "set", "lo", "up")
-        make_network()
-        # A bridge without an address of its own changes it as ports come.
-        run("ip", "link", "set", "machines", "address", "02:00:00:00:00:01")
-        run("ip", "addr", "add", f"{OFFICE}/24", "dev", "machines")
+        self.enterContext(new_network())
+        make_switch(VISITOR, OFFICE)
         self.directory = tempfile.mkdtemp(prefix="scrimp-")
         self.hosts: list[Host] = []
         self.addCleanup(self._take_down)
@@ -401,7 +368,7 @@ class FleetCase(unittest.TestCase):
             host.crash()
             if isinstance(host, Balancer):
                 host.proxy.stop()
-                os.close(host.network)
+            host.machine.close()
         if os.environ.get("SCRIMP_KEEP"):
             print(f"kept: {self.directory}")
         else:
@@ -435,7 +402,7 @@ class FleetCase(unittest.TestCase):
                 config: Json | None = None) -> Host:
         """Started; by default with site()."""
         made = Host(name, self._next_address(), self.directory, seeds)
-        run("ip", "addr", "add", f"{made.address}/24", "dev", "machines")
+        run("ip", "addr", "add", f"{made.address}/24", "dev", SWITCH)
         made.config |= {"backend-config": {"applications": list(applications or [site()])},
                         **(config or {})}
         self.hosts.append(made)

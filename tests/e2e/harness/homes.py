@@ -1,8 +1,7 @@
 """Machines at home, each behind a router with NAT, and servers with public addresses."""
 
-from .installed import Machine
+from .installed import InstalledMachine
 from .process import try_run
-from .root import run
 from .setup_case import SetupCase
 
 VPS = "203.0.113.5"
@@ -14,20 +13,21 @@ NAT = """table ip nat {
 class HomesCase(SetupCase):
     networks = ("203.0.113", "10.0.0")
 
-    def add_bare_machine(self, *addresses: str, packages: tuple[str, ...] = ()) -> Machine:
+    def add_bare_machine(self, *addresses: str, packages: tuple[str, ...] = ()) -> InstalledMachine:
         """wireguard-go outlives its starter, and ends with its interface."""
         machine = super().add_bare_machine(*addresses, packages=packages)
-        self.addCleanup(try_run, "ip", "-n", machine.name, "link", "delete", "scrimplb0")
+        self.addCleanup(try_run, *machine.network.command("ip", "link", "delete", "scrimplb0"))
         return machine
 
-    def add_home(self, number: int, lan: str = "192.168.1") -> Machine:
+    def add_home(self, number: int, lan: str = "192.168.1") -> InstalledMachine:
         """Its router is `lan`.1 inside, and 203.0.113.(100 + number) outside."""
-        home: Machine = self.add_machine(f"{lan}.{10 + number}")
+        home: InstalledMachine = self.add_machine(f"{lan}.{10 + number}")
         router = self.add_bare_machine(f"203.0.113.{100 + number}")
-        run("ip", "-n", self.switch, "link", "set", f"m{10 + number}", "netns", router.name)
-        run("ip", "-n", router.name, "addr", "add", f"{lan}.1/24", "dev", f"m{10 + number}")
-        run("ip", "-n", router.name, "link", "set", f"m{10 + number}", "up")
-        run("ip", "-n", home.name, "route", "add", "default", "via", f"{lan}.1")
+        port = home.network.port
+        self.switch.run("ip", "link", "set", port, "netns", router.network.path)
+        router.network.add_address(f"{lan}.1", port)
+        router.network.run("ip", "link", "set", port, "up")
+        home.network.run("ip", "route", "add", "default", "via", f"{lan}.1")
         router.root.run("sysctl", "net.ipv4.ip_forward=1")
         router.root.run("nft", NAT)
         self.machines[f"router of {home.name}"] = router

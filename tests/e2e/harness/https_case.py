@@ -10,7 +10,7 @@ from .acme import Pebble
 from .acme_front import AcmeFront
 from .authority import Authority
 from .dns_server import DnsServer
-from .installed import OURS, Machine
+from .installed import OURS, InstalledMachine
 from .process import run
 from .setup_case import SetupCase
 from .site_case import BALANCER
@@ -52,17 +52,18 @@ class HttpsCase(SetupCase):
         self.names.start(*(f"address=/scrimp.test/{each}" for each in addresses))
 
     def add_https_balancer(self, proxy: str = "nginx", address: str = BALANCER,
-                           joins: Machine | None = None, **settings: object) -> Machine:
+                           joins: InstalledMachine | None = None,
+                           **settings: object) -> InstalledMachine:
         """With an application on port 8080, which is not served yet."""
         if proxy == "nginx":
-            balancer: Machine = self.add_machine(address, with_nginx=True)
+            balancer: InstalledMachine = self.add_machine(address, with_nginx=True)
         else:
             balancer = self.add_bare_machine(address)
             self.apt_install(balancer, f"apt install ./scrimplb-{proxy}_*.deb ./scrimplb_*.deb")
             balancer.root.run("systemd-tmpfiles", "--create")  # As at a boot.
-        balancer.root.file("/etc/resolv.conf").unlink(missing_ok=True)
-        balancer.root.file("/etc/resolv.conf").write_text(f"nameserver {HERE}\n")
-        shutil.copy(self.pebble.chain, balancer.root.file("/etc/pebble.pem"))
+        balancer.file("/etc/resolv.conf").unlink(missing_ok=True)
+        balancer.file("/etc/resolv.conf").write_text(f"nameserver {HERE}\n")
+        shutil.copy(self.pebble.chain, balancer.file("/etc/pebble.pem"))
         invitation = self.invite(joins) if joins else ""
         self.type(balancer, f"scrimplb setup balancer {invitation} --email ops@scrimp.test")
 
@@ -77,12 +78,12 @@ class HttpsCase(SetupCase):
         self.run_application(balancer)
         return balancer
 
-    def visit_trusting(self, balancer: Machine, site: str = SITE) -> str:
+    def visit_trusting(self, balancer: InstalledMachine, site: str = SITE) -> str:
         """Trusts pebble and `own_authority`."""
         return str(self.curl(f"curl --silent --show-error --cacert {self.own_authority.path} "
                              f"--connect-to ::{balancer.address} https://{site}"))
 
-    def renewal_id(self, balancer: Machine, site: str = SITE) -> str:
+    def renewal_id(self, balancer: InstalledMachine, site: str = SITE) -> str:
         """Of the certificate that it presents, as RFC 9773 makes it."""
         text = self.curl(
             f"openssl s_client -connect {balancer.address}:443 -servername {site} 2>/dev/null | "

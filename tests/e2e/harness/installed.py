@@ -1,8 +1,6 @@
 """Machines with our packages and a network between them, on which documents are followed to the
 letter. Each has a Debian of its own; what stands for ssh, scp and systemd there is here."""
 
-import contextlib
-import ctypes
 import os
 import re
 import shlex
@@ -10,84 +8,61 @@ import subprocess
 import tempfile
 
 from .application import Application
+from .machines import PATH
+from .machines.namespace import NamespaceMachine
+from .machines.network import Network, make_switch, new_network
 from .packages import PackageCase
 from .process import Process
-from .root import CommandFailed, Root, run
-from .systemd import PATH, STOP_SECONDS, SUCCESS, SYSTEMCTL, Service, Unit, listen, serve_systemctl
+from .root import CommandFailed, Root
+from .systemd import STOP_SECONDS, SUCCESS, SYSTEMCTL, Service, Unit, listen, serve_systemctl
 from .wait import wait_until
 
 OURS = "254"
 """The last number of our own address in each network of the machines."""
 _VERBS = ("daemon-reload", "enable", "kill", "reload", "restart", "start", "stop")
 _OPTIONS = ("--now", "-s", "KILL")
-_CLONE_NEWNET = 0x40000000
 
 
-@contextlib.contextmanager
-def inside(network):
-    """In the block, this thread and the children that it starts are in this network namespace; what
-    it opens there stays there."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    with open("/proc/thread-self/ns/net", "rb") as here, \
-            open(f"/run/netns/{network}", "rb") as there:
-        if libc.setns(there.fileno(), _CLONE_NEWNET) != 0:
-            raise OSError(ctypes.get_errno(), "setns")
-        try:
-            yield
-        finally:
-            libc.setns(here.fileno(), _CLONE_NEWNET)
-
-
-class Machine:
-    """`addresses` are IPv4, each in a /24 of the machines'; `packages` of ours are installed there,
-    and `environment` is that of its services."""
+class InstalledMachine(NamespaceMachine):
+    """A machine whose file system, `root`, is a Debian with our `packages` installed. `addresses`
+    are IPv4 addresses in the case's networks. `environment` is passed to its services."""
 
     def __init__(self, case, addresses, packages):
-        number = addresses[0].rpartition(".")[2]
-        self.address = addresses[0]
-        self.name = f"{case.switch}-{number}"
-        self.log_path = case.folder / f"{self.name}.log"
-        self.log_path.touch()
+        name = f"scrimp-{os.getpid()}-{addresses[0].rpartition('.')[2]}"
+        super().__init__(name, case.folder, *addresses, switch=case.switch)
+        case.addCleanup(self.close)
         self.environment = {}
         self._case = case
-        self._port = f"m{number}"
         self._applications = {}
         self._running = {}
-        case.add_network(self.name)
-        run("ip", "link", "add", self._port, "netns", case.switch, "type", "veth", "peer", "name",
-            "eth0", "netns", self.name)
-        run("ip", "-n", case.switch, "link", "set", self._port, "master", "machines", "up")
-        for address in addresses:
-            run("ip", "-n", self.name, "addr", "add", f"{address}/24", "dev", "eth0")
-        run("ip", "-n", self.name, "link", "set", "eth0", "up")
-        self.root = case.installed_root(self.name, packages)
-        self.root.file("/usr/bin/systemctl").unlink(missing_ok=True)
-        self.root.file("/usr/bin/systemctl").write_text(SYSTEMCTL)
-        self.root.file("/usr/bin/systemctl").chmod(0o755)
+        self.root = case.installed_root(self, packages)
+        self.file("/usr/bin/systemctl").unlink(missing_ok=True)
+        self.file("/usr/bin/systemctl").write_text(SYSTEMCTL)
+        self.file("/usr/bin/systemctl").chmod(0o755)
         serve_systemctl(self)
 
-    def unplug(self):
-        """Nothing comes from it any more, and nobody is told."""
-        run("ip", "-n", self._case.switch, "link", "set", self._port, "down")
+    def command(self, *words):
+        return self.root.command(*words)
 
-    def plug_in(self) -> None:
-        run("ip", "-n", self._case.switch, "link", "set", self._port, "up")
+    def file(self, path):
+        return self.root.file(path)
 
-    def log(self):
-        return self.log_path.read_text(encoding="utf-8", errors="replace")
+    def try_run(self, script):
+        """Uses sh, because the manual's commands must not need Bash."""
+        return self.root.try_run("sh", "-ec", script)
 
-    def start(self, *command, user=None, **environment):
-        process = Process(self.root.command(*command, user=user), self.log_path,
+    def start(self, *words, **environment):
+        process = Process(self.command(*words), self.log_path,
                           env={**PATH, **environment, **self.environment})
         self._case.addCleanup(process.stop)
         return process
 
     def start_nginx(self):
         """With the certificate that ssl-cert makes."""
-        if not self.root.file("/etc/ssl/certs/ssl-cert-snakeoil.pem").exists():
+        if not self.file("/etc/ssl/certs/ssl-cert-snakeoil.pem").exists():
             self.root.run("make-ssl-cert", "generate-default-snakeoil")
         self._running["nginx"] = self.start("nginx", "-g", "daemon off;")
-        wait_until(lambda: self.root.file("/run/nginx.pid").read_text(), 60, "nginx runs")
+        wait_until(lambda: self.file("/run/nginx.pid").read_text(), 60, "nginx runs")
 
     def is_running(self, name):
         return name in self._running
@@ -121,7 +96,7 @@ class Machine:
     def _stop(self, name):
         if name in self._running:
             for command in Unit(self.root, f"{name}.service").all("ExecStop"):
-                self.root.run("sh", "-ec", command)
+                self.run(command)
             self._case.assertIn(self._running.pop(name).stop(STOP_SECONDS), SUCCESS, name)
 
     def _begin(self, name):
@@ -130,11 +105,11 @@ class Machine:
             self._case.addCleanup(service.kill)
             return service
         answer, address, port = self._applications[name]
-        with inside(self.name):
+        with self.network.enter():
             application = Application(answer, address, self._case.folder, port)
         self._case.addCleanup(application.stop)
         for command in Unit(self.root, f"{name}.service").all("ExecStartPost"):
-            self.root.run("sh", "-ec", command.lstrip("-"))
+            self.run(command.lstrip("-"))
         return application
 
 
@@ -145,19 +120,11 @@ class InstalledCase(PackageCase):
     _installed = {}
 
     def setUp(self):
-        self.switch = f"scrimp-{os.getpid()}"
         self.machines = {}
-        self.add_network(self.switch)
-        run("ip", "-n", self.switch, "link", "add", "machines", "type", "bridge")
-        for network in self.networks:
-            run("ip", "-n", self.switch, "addr", "add", f"{network}.{OURS}/24", "dev", "machines")
-        run("ip", "-n", self.switch, "link", "set", "machines", "up")
-        self.enterContext(inside(self.switch))
-
-    def add_network(self, name):
-        run("ip", "netns", "add", name)
-        self.addCleanup(run, "ip", "netns", "delete", name)
-        run("ip", "-n", name, "link", "set", "lo", "up")
+        self.enterContext(new_network())
+        make_switch(*(f"{network}.{OURS}" for network in self.networks))
+        self.switch = Network()
+        self.addCleanup(self.switch.close)
 
     def add_machine(self, *addresses, with_nginx=False):
         """With our packages; as after their installation, its node runs alone."""
@@ -171,19 +138,19 @@ class InstalledCase(PackageCase):
 
     def add_bare_machine(self, *addresses, packages=()):
         """Nothing of ours runs there."""
-        machine = Machine(self, addresses, packages)
+        machine = InstalledMachine(self, addresses, packages)
         self.machines.update(dict.fromkeys(addresses, machine))
         return machine
 
     @classmethod
-    def installed_root(cls, network, packages):
+    def installed_root(cls, machine, packages):
         """The packages are installed once, and each machine begins as that has ended."""
         if packages not in cls._installed:
             first = cls.new_root()
             if packages:
                 cls.install(first, *(next(cls.built.glob(f"{name}_*.deb")) for name in packages))
             cls._installed[packages] = first.freeze()
-        return Root(tempfile.mkdtemp(dir=cls.folder), cls._installed[packages], network)
+        return Root(tempfile.mkdtemp(dir=cls.folder), cls._installed[packages], machine)
 
     def carry_out(self, command, machine):
         """A command of a page, as root types it on this machine; what it printed."""
@@ -198,8 +165,8 @@ class InstalledCase(PackageCase):
         if words[0] == "scp":
             address, _, target = words[2].partition(":")
             # Into the file that is there, as sftp does: its owner and mode stay.
-            content = machine.root.file(words[1]).read_bytes()
-            return self.machines[address].root.file(target).write_bytes(content)
+            content = machine.file(words[1]).read_bytes()
+            return self.machines[address].file(target).write_bytes(content)
         if words[0] == "systemctl":
             return "".join(machine.systemctl(*each.split()[1:]) for each in command.split(";"))
         if words[0] in ("curl", "jq"):
@@ -210,7 +177,7 @@ class InstalledCase(PackageCase):
     def print_of(command, machine):
         """On this machine, but by the test's programs: a small Debian has neither curl nor jq."""
         mapped = re.sub(r"(?<![\w/.])/(?=(run|etc|var)/)", f"{machine.root.path}/", command)
-        with inside(machine.name):
+        with machine.network.enter():
             return InstalledCase.curl(mapped)
 
     @staticmethod

@@ -7,7 +7,7 @@ import pathlib
 import tempfile
 
 from .homes import VPS, HomesCase
-from .installed import Machine
+from .installed import InstalledMachine
 from .process import run
 from .root import enter_namespace
 
@@ -30,7 +30,7 @@ class KernelTunnel(HomesCase):
             print(f"Log of {machine.address}:\n{machine.log()}"
                   f"{machine.root.try_run('wg', 'show').stdout}", flush=True)
 
-    def type(self, machine: Machine, command: str, status: int = 0) -> str:
+    def type(self, machine: InstalledMachine, command: str, status: int = 0) -> str:
         """Also logs the command, so that the console shows how far a hung guest got."""
         print(f"{machine.address}# {command[:60]}", flush=True)
         return super().type(machine, command, status)
@@ -53,7 +53,7 @@ class KernelTunnel(HomesCase):
             self.check_tunnel(vps, home)
             self.assertNotEqual(self.interface(machine)["ifindex"], before)
 
-    def check_tunnel(self, vps: Machine, home: Machine) -> None:
+    def check_tunnel(self, vps: InstalledMachine, home: InstalledMachine) -> None:
         """The site is served through the kernel's WireGuard, and the private port is closed."""
         self.wait_for("the photos", lambda: self.visit(VPS, SITE), 240)
         for machine in (vps, home):
@@ -68,6 +68,5 @@ class KernelTunnel(HomesCase):
         self.assertIn("curl: (28)", self.print_of(f"{private} --connect-timeout 5", vps))
 
     @staticmethod
-    def interface(machine: Machine) -> dict:
-        return json.loads(run("ip", "-n", machine.name, "-json", "-details", "address", "show",
-                              "scrimplb0"))[0]
+    def interface(machine: InstalledMachine) -> dict:
+        return json.loads(machine.run("ip -json -details address show scrimplb0"))[0]

@@ -34,9 +34,9 @@ class NginxService:
 
     def __init__(self, machine):
         self._machine = machine
-        self._folder = os.path.join(machine.etc, "nginx", "service")
+        self._folder = machine.file("/etc/nginx/service")
         os.mkdir(self._folder)
-        self._keep_to_itself(os.path.join(machine.etc, "nginx", "nginx.conf"))
+        self._keep_to_itself(machine.file("/etc/nginx/nginx.conf"))
         command = os.path.join(self._folder, "systemctl")
         with open(command, "w", encoding="ascii") as file:
             file.write(SYSTEMCTL)

@@ -42,8 +42,8 @@ class PackageCase(unittest.TestCase):
                        *cls.built.glob("scrimplb_*.deb")])
 
     @classmethod
-    def new_root(cls, network=None):
-        root = Root(tempfile.mkdtemp(dir=cls.folder), cls.lower, network)
+    def new_root(cls):
+        root = Root(tempfile.mkdtemp(dir=cls.folder), cls.lower)
         for setting in root.file("/etc/dpkg/dpkg.cfg.d").glob("*"):
             setting.unlink()  # Images for containers leave documents out that way.
         site = root.file("/etc/nginx/sites-enabled/default")

@@ -61,15 +61,14 @@ def base(scratch):
 
 
 class Root:
-    """`folder` is on a file system in memory. `network`: the name of a network namespace to run in,
-    instead of one of its own with nothing but loopback."""
+    """`folder` is on a file system in memory. Commands use the network and host name of `machine`.
+    Without a machine, they have only a loopback interface."""
 
-    def __init__(self, folder, lower, network=None):
+    def __init__(self, folder, lower, machine=None):
         self.path = pathlib.Path(folder, "root")
         self._lower = str(lower)
         self._upper = pathlib.Path(folder, "changes")
-        self.network = network
-        self.host_name = network
+        self._machine = machine
         for part in (self.path, self._upper, pathlib.Path(folder, "work")):
             part.mkdir(parents=True)
         run("mount", "-t", "overlay", "overlay", "-o",
@@ -94,9 +93,8 @@ class Root:
     def command(self, *words, user=None):
         """argv of what shall run inside."""
         network = ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
-        if self.network:
-            network = ["ip", "netns", "exec", self.network, "unshare", "--uts", "sh", "-c",
-                       'hostname "$1"; shift; exec "$@"', "sh", self.host_name]
+        if self._machine:
+            network = self._machine.enter_namespaces()
         as_user = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"] if user else []
         return [*network, "chroot", str(self.path), *as_user, *map(str, words)]
 

@@ -23,11 +23,11 @@ class SiteCase(InstalledCase):
 
     def copy_key(self, source, *machines):
         for machine in machines:
-            machine.root.file(KEYRING).write_bytes(source.root.file(KEYRING).read_bytes())
+            machine.file(KEYRING).write_bytes(source.file(KEYRING).read_bytes())
 
     def change(self, machine, change):
         """`change` gets the configuration's object."""
-        path = machine.root.file(CONFIGURATION)
+        path = machine.file(CONFIGURATION)
         configuration = json.loads(path.read_text())
         change(configuration)
         path.write_text(json.dumps(configuration))
@@ -37,7 +37,7 @@ class SiteCase(InstalledCase):
         balancer = self.add_machine(*addresses, with_nginx=True)
         for name, text in zip(("certs/ssl-cert-snakeoil.pem", "private/ssl-cert-snakeoil.key"),
                               self.certificate):
-            balancer.root.file(f"/etc/ssl/{name}").write_text(text)
+            balancer.file(f"/etc/ssl/{name}").write_text(text)
         return balancer
 
     def two_backends(self):

@@ -9,6 +9,7 @@ import shlex
 import socket
 import threading
 
+from .machines import PATH
 from .process import Process
 from .wait import NotInTime, wait_until
 
@@ -17,7 +18,6 @@ START_SECONDS = 60
 STOP_SECONDS = 60
 SUCCESS = (0, 143)
 """What a service may end with: haproxy.service counts the second, too."""
-PATH = {"PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
 
 SYSTEMCTL = """\
 #!/bin/sh
@@ -38,7 +38,7 @@ exit 1
 def serve_systemctl(machine):
     """Carries out what SYSTEMCTL passes on. Services end with the thread that has started them, so
     it stays."""
-    path = machine.root.file("/run/systemctl")
+    path = machine.file("/run/systemctl")
     os.mkfifo(path)
 
     def serve():
@@ -50,7 +50,7 @@ def serve_systemctl(machine):
                         machine.systemctl(verb, name)
                 except (AssertionError, OSError):
                     status = 1
-                machine.root.file(f"/run/systemctl.{process}").write_text(str(status))
+                machine.file(f"/run/systemctl.{process}").write_text(str(status))
 
     threading.Thread(target=serve, daemon=True).start()
 
@@ -115,13 +115,13 @@ class Service:
         if unit.all("StateDirectory"):
             environment["STATE_DIRECTORY"] = f"/var/lib/{unit.last('StateDirectory')}"
         for command in unit.all("ExecStartPre"):
-            if command.startswith("-+") and machine.root.file(command[2:]).exists():
+            if command.startswith("-+") and machine.file(command[2:]).exists():
                 machine.root.run(command[2:])
         path = f"/run/{name}.notify"
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as ready:
-            machine.root.file(path).unlink(missing_ok=True)
-            ready.bind(str(machine.root.file(path)))
-            machine.root.file(path).chmod(0o666)
+            machine.file(path).unlink(missing_ok=True)
+            ready.bind(str(machine.file(path)))
+            machine.file(path).chmod(0o666)
             ready.settimeout(START_SECONDS)
             self._process = machine.start(
                 *as_user, "sh", "-c", f"exec {unit.last('ExecStart')}", NOTIFY_SOCKET=path,
@@ -149,7 +149,7 @@ def listen(machine, name):
     unit = Unit(machine.root, f"{name}.socket")
     path = unit.last("ListenStream")
     listener = socket.socket(socket.AF_UNIX)
-    listener.bind(str(machine.root.file(path)))
+    listener.bind(str(machine.file(path)))
     listener.listen()
     machine.root.run("chgrp", unit.last("SocketGroup"), path)
     machine.root.run("chmod", unit.last("SocketMode"), path)
@@ -161,5 +161,5 @@ def _activate(machine, listener, command):
     file = listener.fileno()
     while select.select([listener], [], []):
         launch = f"exec 3<&{file} {file}<&-; LISTEN_PID=$$ LISTEN_FDS=1 exec {command}"
-        Process(machine.root.command("bash", "-c", launch), machine.log_path, env=PATH,
+        Process(machine.command("bash", "-c", launch), machine.log_path, env=PATH,
                 pass_fds=(file,)).wait(None)

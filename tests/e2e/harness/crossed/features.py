@@ -8,9 +8,10 @@ import pathlib
 import shutil
 import tempfile
 
-from ..booted import BootedCase, BootedMachine
+from ..booted import BootedCase
 from ..containers import Engine
 from ..fleet import OFFICE
+from ..machines.systemd import SystemdMachine
 from ..unattended import application
 from ..unattended.visitors import Visitor, Visitors
 from ..unattended.world import Site, World, start_application
@@ -37,7 +38,7 @@ class Feature:
         self.unit = self.site.name
 
     @property
-    def machine(self) -> BootedMachine:
+    def machine(self) -> SystemdMachine:
         return self.world.machines[self.site.machines[0]]
 
     @property
@@ -200,7 +201,7 @@ class Container(Feature):
 
     def set_up(self) -> None:
         folder = pathlib.Path(tempfile.mkdtemp(dir=self.world.case.folder), "engine")
-        self.engine = Engine(folder, self.machine.enter_network(),
+        self.engine = Engine(folder, self.machine.network.command(),
                              socket=self.machine.file("/run/docker.sock"))
         self.world.case.addCleanup(self.engine.close)
         self.machine.run("scrimplb setup backend --containers")

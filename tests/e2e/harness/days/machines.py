@@ -4,7 +4,7 @@ import json
 import os
 import pathlib
 
-from ..fleet import Balancer, FleetCase, Host, Json, Server, in_network, site
+from ..fleet import Balancer, FleetCase, Host, Json, Server, site
 from ..login import Login
 from ..process import run
 from .sites import APPLICATIONS, Site
@@ -138,5 +138,5 @@ class BalancerMachine(Machine):
                 for page in ("index.html", "page.html", "secret/index.html", "secret/page.html"):
                     case.write(f"{self.target(each)}/{page}", f"{PAGE_PREFIX}{name}:{each.target}")
             elif each.is_on_balancer:
-                with in_network(self.host.network):
+                with self.host.network.enter():
                     self.start_server(each, int(each.target))

@@ -9,7 +9,7 @@ import subprocess
 import time
 from collections.abc import Callable, Set
 
-from ..fleet import FAILED, PATIENCE, WELL, Balancer, Host, in_network
+from ..fleet import FAILED, PATIENCE, WELL, Host
 from ..node import SCRIMPLB
 from ..process import Process
 from ..wait import wait_until
@@ -30,7 +30,7 @@ class Command:
         self.deadline = time.monotonic() + seconds
         self.has_used_its_time = False
         timeout = [] if self.verb in ("reload", "release") else [f"--timeout={seconds}s"]
-        with in_network(host.network) if isinstance(host, Balancer) else contextlib.nullcontext():
+        with host.network.enter():
             self.process = Process([SCRIMPLB, self.verb, "--config-file", host.node.config_path,
                                     *timeout, *words[1:]], log)
 

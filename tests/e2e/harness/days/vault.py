@@ -8,7 +8,7 @@ import random
 from collections.abc import Callable, Iterator
 
 from .. import socket_client
-from ..fleet import PATIENCE, WELL, in_network
+from ..fleet import PATIENCE, WELL
 from ..process import run
 from ..wait import NotInTime, wait_until
 from .checks import expect
@@ -37,7 +37,7 @@ class Vault:
         self._kinds: list[str] = []
         for machine in world.backends:
             machine.start_server(VAULT, int(VAULT.target))
-        with in_network(self._standby.host.network):
+        with self._standby.host.network.enter():
             self._standby.start_server(VAULT, int(VAULT.target))
         for machine in self._machines:
             self._serve(machine)

@@ -10,8 +10,8 @@ import random
 import time
 from collections.abc import Callable
 
-from ..booted import BootedMachine
 from ..fleet import ENGINE
+from ..machines.systemd import SystemdMachine
 from .application import SLOW_SECONDS
 from .judge import PROMPT_SECONDS, Judge
 from .visitors import Visitor, Visitors
@@ -34,7 +34,7 @@ class Scene:
     judge: Judge
     chance: random.Random
 
-    def any_backend(self) -> BootedMachine:
+    def any_backend(self) -> SystemdMachine:
         backend = self.chance.choice(self.world.backends)
         print(f"    on {backend.name}", flush=True)
         return backend

@@ -8,10 +8,11 @@ import ssl
 
 from ..acme import Pebble
 from ..acme_front import AcmeFront
-from ..booted import BootedCase, BootedMachine
+from ..booted import BootedCase
 from ..dns_server import DnsServer
 from ..fleet import OFFICE, VISITOR
 from ..key_exchange import with_quick_key_exchange
+from ..machines.systemd import SystemdMachine
 from ..process import run
 from ..receiver import Receiver
 from . import application
@@ -63,11 +64,11 @@ HOME = Site("home", 8086, ("lb",))
 SITES = (SHOP, CHAT, BLOG, FILES, WIKI, HOME)
 
 
-def sites_only_on(machine: BootedMachine) -> list[Site]:
+def sites_only_on(machine: SystemdMachine) -> list[Site]:
     return [site for site in SITES if site.machines == (machine.name,)]
 
 
-def start_application(machine: BootedMachine, site: Site, unit: str = "") -> None:
+def start_application(machine: SystemdMachine, site: Site, unit: str = "") -> None:
     unit = unit or site.name
     shutil.copy(application.__file__, machine.file("/srv"))
     machine.file(f"/etc/systemd/system/{unit}.service").write_text(
@@ -107,12 +108,12 @@ class World:
             f"scrimplb set automatic-https.directory https://{VISITOR}:{front.server_port}/dir")
         return with_quick_key_exchange(ssl.create_default_context(cadata=pebble.root()))
 
-    def join(self, name: str) -> BootedMachine:
+    def join(self, name: str) -> SystemdMachine:
         machine = self.case.boot(name)
         self.set_up_backend(machine)
         return machine
 
-    def set_up_backend(self, machine: BootedMachine, flags: str = "") -> None:
+    def set_up_backend(self, machine: SystemdMachine, flags: str = "") -> None:
         machine.install(self.case.packages, "scrimplb")
         self.balancer.run("scrimplb invite --print >/srv/invitation")
         shutil.copy(self.balancer.file("/srv/invitation"), machine.file("/srv"))
