@@ -156,8 +156,4 @@ class BackgroundTask {
     std::shared_ptr<char> alive_ = std::make_shared<char>();
 };
 
-/// Its former name, for programs that were written with it.
-template <class Answer>
-using Errand = BackgroundTask<Answer>;
-
 }  // namespace scrimp::providers

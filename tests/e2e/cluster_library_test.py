@@ -2,7 +2,6 @@
 project with a standard, warnings and folders of its own. Both times the example programs meet each
 other and a member on Go's memberlist."""
 
-import base64
 import os
 import shutil
 import subprocess
@@ -13,7 +12,6 @@ from harness.mixed import GoPeer, peer_for_module
 from harness.network import Addresses
 from harness.node import SCRIMPLB
 from harness.process import ROOT, Process
-from harness.size import WHOLE
 from harness.wait import wait_until
 
 EXAMPLES = os.path.join(ROOT, "examples", "cluster")
@@ -147,29 +145,14 @@ class FromAGitURL(Members, unittest.TestCase):
                 project(other LANGUAGES CXX)
                 add_subdirectory({self.repository} scrimplb)
                 add_executable(domain_map domain_map.cc)
-                add_executable(keys keys.cc)
                 target_link_libraries(domain_map PRIVATE scrimplb::scrimplb)
-                target_link_libraries(keys PRIVATE scrimplb::scrimplb)
-                """)
-        with open(os.path.join(project, "keys.cc"), "w", encoding="ascii") as source:
-            source.write("""#include <iostream>
-                #include <scrimplb/app/activation/protocol.h>
-                #include <scrimplb/app/keyring_commands.h>
-                int main() {
-                    std::cout << scrimp::app::encode_activation_answer({}).size() << std::endl;
-                    return scrimp::app::keygen({}, std::cout, std::cerr);
-                }
                 """)
         build = os.path.join(project, "build")
         run("cmake", "-S", project, "-B", build, "-G", "Ninja")
-        if WHOLE:
-            run("ninja", "-C", build)
-            key = run(os.path.join(build, "keys")).splitlines()[-1]
-            self.assertEqual(len(base64.b64decode(key)), 32)
-        else:
-            # Against its headers; all that it links takes minutes.
-            run("ninja", "-C", build, *(f"CMakeFiles/{name}.dir/{name}.cc.o"
-                                        for name in ("domain_map", "keys")))
+        run("ninja", "-C", build)
+        usage = subprocess.run([os.path.join(build, "domain_map")], capture_output=True, text=True,
+                               check=False)
+        self.assertIn("usage: domain_map", usage.stderr)
 
 
 if __name__ == "__main__":

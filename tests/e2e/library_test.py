@@ -1,6 +1,5 @@
 """libscrimplb as its users meet it: installed into an empty prefix, found by CMake, linked into the
-two example programs, which then work in a real cluster. Their copies in tests/library use the
-paths of the first release, and must work alike."""
+two example programs, which then work in a real cluster."""
 
 import os
 import shutil
@@ -14,15 +13,6 @@ from harness.process import ROOT, Process
 from harness.wait import wait_until
 
 
-def source_with_kept_names():
-    """Includes every header that was ever installed, and names each of its types."""
-    lines = read(os.path.join(ROOT, "cmake", "kept_headers.txt")).splitlines()
-    rows = [line.split() for line in lines if not line.startswith("#")]
-    return "".join([*(f"#include <scrimplb/{row[0]}>\n" for row in rows),
-                    *(f"namespace kept_{number} {{ using scrimp::{name}; }}\n"
-                      for number, name in enumerate(name for row in rows for name in row[1:]))])
-
-
 def run(*command):
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     if done.returncode != 0:
@@ -33,10 +23,6 @@ class InstalledLibrary(unittest.TestCase):
     project = os.path.join(ROOT, "examples", "library")
 
     @classmethod
-    def definitions(cls):
-        return []
-
-    @classmethod
     def setUpClass(cls):
         cls.directory = tempfile.mkdtemp(prefix="scrimp-library-")
         cls.addClassCleanup(shutil.rmtree, cls.directory)
@@ -44,7 +30,7 @@ class InstalledLibrary(unittest.TestCase):
         run("cmake", "--install", os.path.dirname(SCRIMPLB), "--prefix", cls.prefix)
         build = os.path.join(cls.directory, "build")
         run("cmake", "-S", cls.project, "-B", build, "-G", "Ninja",
-            f"-DCMAKE_PREFIX_PATH={cls.prefix}", *cls.definitions())
+            f"-DCMAKE_PREFIX_PATH={cls.prefix}")
         run("cmake", "--build", build)
         cls.build = build
 
@@ -98,17 +84,6 @@ class InstalledLibrary(unittest.TestCase):
         wait_until(lambda: read(target) == expected, 30, "all hundred are in the map")
         self.backend.stop()
         wait_until(lambda: read(target) == "", 30, "and gone with their backend")
-
-
-class ProgramsOfTheFirstRelease(InstalledLibrary):
-    project = os.path.join(ROOT, "tests", "library")
-
-    @classmethod
-    def definitions(cls):
-        names = os.path.join(cls.directory, "names.cc")
-        with open(names, "w", encoding="utf-8") as file:
-            file.write(source_with_kept_names())
-        return [f"-DNAMES={names}"]
 
 
 def read(path):

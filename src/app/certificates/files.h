@@ -123,8 +123,4 @@ class CertificateFiles {
     proxy::Certificates certificates_;
 };
 
-class LocalCertificates;
-/// The former name of that class of app/certificates/store.h.
-using CopiedFallback = LocalCertificates;
-
 }  // namespace scrimp::app

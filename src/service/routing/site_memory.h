@@ -196,6 +196,5 @@ class SiteMemory {
     std::uint64_t changes_hash_ = 0;
     std::uint64_t revision_ = 0;
 };
-using OptionChanges = SiteMemory;  ///< Version 0.4 installed a class of this name.
 
 }  // namespace scrimp::service
