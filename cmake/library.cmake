@@ -6,14 +6,10 @@ include(CMakePackageConfigHelpers)
 include(${CMAKE_CURRENT_LIST_DIR}/headers.cmake)
 
 set(public_headers ${PROJECT_BINARY_DIR}/include)
-set(missing_modules "")
-if(NOT SCRIMP_PROGRAMS)
-    set(missing_modules app/activator app/cli)
-endif()
 if(NOT PROJECT_IS_TOP_LEVEL)
-    scrimp_write_headers(${PROJECT_SOURCE_DIR}/src ${public_headers}/scrimplb ${missing_modules})
+    scrimp_write_headers(${PROJECT_SOURCE_DIR}/src ${public_headers}/scrimplb)
     file(GLOB_RECURSE headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/*.h
-         ${CMAKE_CURRENT_LIST_DIR}/*_headers.txt)
+         ${CMAKE_CURRENT_LIST_DIR}/public_headers.txt)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${headers})
 endif()
 
@@ -47,6 +43,7 @@ if(SCRIMP_WHOLE)
     target_link_libraries(scrimplb_library INTERFACE
         nlohmann_json::nlohmann_json fmt::fmt-header-only
         "$<BUILD_INTERFACE:${HOGWEED_LIBRARY};${NETTLE_LIBRARY};${GMP_LIBRARY};${ZLIB_ARCHIVE}>"
+        "$<BUILD_INTERFACE:${BOOST_JSON_LIBRARY};${BOOST_URL_LIBRARY}>"
         "$<BUILD_INTERFACE:${MBEDX509_LIBRARY};${MBEDCRYPTO_LIBRARY}>")
 endif()
 
@@ -70,7 +67,7 @@ install(TARGETS ${libraries} EXPORT scrimplb DESTINATION ${CMAKE_INSTALL_LIBDIR}
 set(to "\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_INCLUDEDIR}/scrimplb")
 install(CODE "
     include(\"${PROJECT_SOURCE_DIR}/cmake/headers.cmake\")
-    scrimp_write_headers(\"${PROJECT_SOURCE_DIR}/src\" \"\$ENV{DESTDIR}${to}\" ${missing_modules})
+    scrimp_write_headers(\"${PROJECT_SOURCE_DIR}/src\" \"\$ENV{DESTDIR}${to}\")
     list(TRANSFORM written_headers PREPEND \"${to}/\")
     list(APPEND CMAKE_INSTALL_MANIFEST_FILES \${written_headers})")
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/scrimplb)

@@ -62,6 +62,8 @@ if(SCRIMP_CLUSTER_ONLY)
 endif()
 
 scrimp_package(nlohmann-json3-dev nlohmann_json::nlohmann_json nlohmann_json 3.11)
+scrimp_system_library("libboost-json-dev, or libboost-json1.81-dev" BOOST_JSON_LIBRARY boost_json)
+scrimp_system_library("libboost-url-dev, or libboost-url1.81-dev" BOOST_URL_LIBRARY boost_url)
 scrimp_package(libfmt-dev fmt::fmt-header-only fmt)
 scrimp_header(libkainjow-mustache-dev MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp)
 # Nettle's public-key half, for permits, and the arithmetic that it stands on.

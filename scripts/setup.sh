@@ -6,10 +6,10 @@
 release=$(. /etc/os-release 2>/dev/null && echo "${ID:-} ${VERSION_ID:-}") || true
 # All other packages have the same name on Debian 12 and 13.
 case $release in
-    'debian 12') boost_package=libboost1.81-dev ;; # Its libboost-dev, 1.74, is too old.
-    *) boost_package=libboost-dev ;;
+    'debian 12') boost_packages=(libboost{,-json,-url}1.81-dev) ;; # Its libboost-dev, 1.74, is too old.
+    *) boost_packages=(libboost{,-json,-url}-dev) ;;
 esac
-library_packages=("$boost_package" libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
+library_packages=("${boost_packages[@]}" libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
     libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
 build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
@@ -53,7 +53,6 @@ declare -A suite_packages=(
     ['harness\.knot']='knot knot-dnsutils'
     ['harness\.openapi']=python3-jsonschema
     ['harness\.prometheus']=prometheus
-    ['harness\.released']=libspdlog-dev
     ['import.*javascript']=npm
     ['packaging/release']="${package_packages[*]} mmdebstrap"
     [gunicorn]='gunicorn python3-django python3-aiohttp'
@@ -68,7 +67,7 @@ declare -A suite_packages=(
 )
 # Debian 13 has no lexicon.
 [ "$release" != 'debian 12' ] || suite_packages[lexicon]='python3-lexicon python3-dnspython'
-# Only the nightly parts use WordPress and Ceph.
+# Only the nightly job uses WordPress and Ceph.
 wordpress_packages=(wordpress wordpress-theme-twentytwentythree mariadb-server php-cli php-mysql)
 ceph_packages=(radosgw ceph-mon ceph-osd ceph-common)
 # shellcheck disable=SC2206  # Names of packages.
