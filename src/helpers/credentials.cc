@@ -19,157 +19,10 @@
 #include "text/edited_text.h"
 #include "text/json.h"
 #include "text/json_fields.h"
+#include "text/text_format.h"
+#include "text/url.h"
 
 namespace scrimp::helpers {
-namespace {
-
-bool begins_comment(char c) {
-    return c == '#' || c == ';';
-}
-
-std::string_view without_comment(std::string_view value) {
-    for (std::size_t at = 0; at < value.size(); ++at) {
-        const bool stands_apart = at == 0 || white_space.find(value[at - 1]) != value.npos;
-        if (stands_apart && begins_comment(value[at])) return trimmed(value.substr(0, at));
-    }
-    return value;
-}
-
-/// As it is, or as a line for a shell has it: "export AWS_ACCESS_KEY_ID".
-std::string_view key_of(std::string_view text) {
-    constexpr std::string_view command = "export ";
-    if (text.starts_with(command)) text.remove_prefix(command.size());
-    return trimmed(text);
-}
-
-/// "profile" and a name, which may be quoted; of [default] the name alone is enough.
-std::string_view profile_of(std::string_view section, AwsFile file) {
-    if (file == AwsFile::Credentials || section == "default") return section;
-    constexpr std::string_view word = "profile";
-    if (!section.starts_with(word)) return {};
-    section.remove_prefix(word.size());
-    if (section.empty() || white_space.find(section.front()) == white_space.npos) return {};
-    return without_quotes(trimmed(section));
-}
-
-struct Section {
-    std::string name;
-    AwsProfile keys{};
-};
-
-/// Reads a file line by line.
-class SectionReader {
-  public:
-    void read(std::string_view line) {
-        const std::string_view text = without_outer_space(line);
-        if (text.empty() || begins_comment(text.front())) return;
-        const std::size_t indent = line.find_first_not_of(white_space);
-        if (goes_on_ && indent > indent_) {
-            if (value_ != nullptr) value_->append("\n").append(without_comment(text));
-            return;
-        }
-        indent_ = indent;
-        value_ = nullptr;
-        const std::size_t bracket = text.find(']');
-        goes_on_ = text.front() != '[' || bracket == text.npos;
-        if (goes_on_) {
-            read_key(text);
-        } else {
-            sections_.push_back({std::string(trimmed(text.substr(1, bracket - 1)))});
-        }
-    }
-
-    [[nodiscard]] std::vector<Section> sections() && { return std::move(sections_); }
-
-  private:
-    void read_key(std::string_view text) {
-        const std::size_t end = text.find_first_of("=:");
-        if (end == text.npos) return;
-        if (sections_.empty()) sections_.push_back({"default"});
-        value_ = &sections_.back().keys[lower(key_of(text.substr(0, end)))];
-        *value_ = without_quotes(without_comment(without_outer_space(text.substr(end + 1))));
-    }
-
-    std::vector<Section> sections_;
-    bool goes_on_ = false;  ///< Whether a key came before, whose value an indented line continues.
-    std::size_t indent_ = 0;
-    std::string* value_ = nullptr;
-};
-
-std::vector<Section> read_sections(std::string_view text) {
-    SectionReader reader;
-    while (!text.empty()) reader.read(take_line(text));
-    return std::move(reader).sections();
-}
-
-/// The fields of a line, between commas, or what a spreadsheet has in their place.
-std::vector<std::string> fields_of(std::string_view line) {
-    const std::size_t first = line.find_first_of(",;\t");
-    const char separator = first == line.npos ? ',' : line[first];
-    std::vector<std::string> fields;
-    while (true) {
-        const std::size_t end = line.find(separator);
-        fields.emplace_back(without_quotes(without_outer_space(line.substr(0, end))));
-        if (end == line.npos) return fields;
-        line.remove_prefix(end + 1);
-    }
-}
-
-}  // namespace
-
-std::string_view without_quotes(std::string_view text) {
-    constexpr std::array<std::string_view, 8> marks = {"\"",     "'",      "`",      "\u201c",
-                                                       "\u201d", "\u201e", "\u2018", "\u2019"};
-    const auto first =
-        std::ranges::find_if(marks, [&](std::string_view mark) { return text.starts_with(mark); });
-    const auto last =
-        std::ranges::find_if(marks, [&](std::string_view mark) { return text.ends_with(mark); });
-    if (first == marks.end() || last == marks.end()) return text;
-    if (text.size() < first->size() + last->size()) return text;
-    return text.substr(first->size(), text.size() - first->size() - last->size());
-}
-
-std::optional<AwsProfile> find_profile(std::string_view text, AwsFile file, std::string_view name) {
-    const std::vector<Section> sections = read_sections(text);
-    const AwsFile other = file == AwsFile::Config ? AwsFile::Credentials : AwsFile::Config;
-    for (const AwsFile spelling : {file, other}) {
-        std::optional<AwsProfile> profile;
-        for (const Section& section : sections) {
-            if (profile_of(section.name, spelling) != name) continue;
-            if (!profile) profile.emplace();
-            for (const auto& [key, value] : section.keys) (*profile)[key] = value;
-        }
-        if (profile) return profile;
-    }
-    return std::nullopt;
-}
-
-std::vector<std::string> profile_names(std::string_view text, AwsFile file) {
-    std::vector<std::string> names;
-    for (const Section& section : read_sections(text)) {
-        const std::string_view name = profile_of(section.name, file);
-        if (!name.empty() && std::ranges::count(names, name) == 0) names.emplace_back(name);
-    }
-    return names;
-}
-
-std::optional<AwsProfile> read_key_table(std::string_view text) {
-    constexpr std::array<std::pair<std::string_view, const char*>, 2> titles = {{
-        {"access key id", "aws_access_key_id"},
-        {"secret access key", "aws_secret_access_key"},
-    }};
-    const std::vector<std::string> heads = fields_of(take_line(text));
-    const std::vector<std::string> values = fields_of(take_line(text));
-    AwsProfile keys;
-    for (std::size_t i = 0; i < std::min(heads.size(), values.size()); ++i) {
-        for (const auto& [title, key] : titles) {
-            if (lower(std::string_view(heads[i])) == title) keys[key] = values[i];
-        }
-    }
-    if (keys.size() < titles.size()) return std::nullopt;
-    return keys;
-}
-
 namespace {
 
 /// Dozens of profiles; a file that is larger holds something else.
@@ -223,25 +76,11 @@ struct ProfilePlace {
     std::string profile;
 };
 
-/// Why no line of the file can be a key; empty if some can.
-std::string fault_of_format(std::string_view text) {
-    text = without_outer_space(text);
-    if (text.empty()) return "is empty";
-    const std::string_view format = text.starts_with('{') ? "JSON" : foreign_format(text);
-    if (format.empty() || format == "INI" || format == "TOML") return "";
-    return "is " + std::string(format) +
-           "; it must have a line [default], and below it aws_access_key_id = ... and "
-           "aws_secret_access_key = ...";
-}
-
-std::string why_no_profile(std::string_view text, const ProfilePlace& place) {
-    constexpr std::size_t named_max = 5;
-    std::string why = "there is no profile " + in_quotes(place.profile);
-    const std::vector<std::string> names = profile_names(text, place.file);
-    for (std::size_t i = 0; i < std::min(names.size(), named_max); ++i) {
-        why.append(i == 0 ? ", but " : ", ").append(in_quotes(names[i]));
-    }
-    return why;
+std::string why_no_profile(const AwsProfiles& profiles, const std::string& wanted) {
+    if (profiles.empty()) return "is empty";
+    std::vector<std::string> names;
+    for (const auto& [name, keys] : profiles) names.push_back(in_quotes(name));
+    return "there is no profile " + in_quotes(wanted) + ", but " + shortened_list(names);
 }
 
 /// The name that another program has for aws_access_key_id.
@@ -256,23 +95,21 @@ std::string other_key_in(const AwsProfile& profile) {
 Found from_file(const ProfilePlace& place) {
     const auto text = read_whole_file(place.path, file_bytes_max);
     if (!text) return no_profile(place.path, text.error().message);
-    auto profile = read_key_table(*text);
-    if (!profile) profile = find_profile(*text, place.file, place.profile);
-    if (!profile) {
-        const std::string fault = fault_of_format(*text);
-        return no_profile(place.path, fault.empty() ? why_no_profile(*text, place) : fault);
+    const auto profiles = parse_aws_profiles(*text, place.file);
+    if (!profiles) {
+        return tl::unexpected(Absence{
+            .why = in_quotes(place.path) + ": " + profiles.error().message, .is_final = true});
     }
+    if (!profiles->contains(place.profile))
+        return no_profile(place.path, why_no_profile(*profiles, place.profile));
+    const AwsProfile& profile = profiles->at(place.profile);
     const std::string source =
         "profile " + in_quotes(place.profile) + " of " + in_quotes(place.path);
-    auto key = keys_of(*profile);
+    auto key = keys_of(profile);
     if (!key) {
         return tl::unexpected(Absence{.why = source + " " + key.error().message, .is_final = true});
     }
-    if (!*key) {
-        const std::string fault = fault_of_format(*text);
-        if (!fault.empty()) return no_profile(place.path, fault);
-        return absent(source + " has no aws_access_key_id" + other_key_in(*profile));
-    }
+    if (!*key) return absent(source + " has no aws_access_key_id" + other_key_in(profile));
     return Credentials{**std::move(key), source};
 }
 
@@ -365,7 +202,7 @@ Result<Credentials> from_instance(HttpClient& client, const Environment& environ
     if (!list) return fail(list.error().message + " when asked for a role; attach one");
     const std::string role(trimmed(std::string_view(*list).substr(0, list->find('\n'))));
     if (role.empty()) return fail("this instance has no role; attach one that may use the bucket");
-    const auto answer = ask(client, {.url = roles + percent_encode(role), .headers = headers});
+    const auto answer = ask(client, {.url = roles + percent_encoded(role), .headers = headers});
     if (!answer) return tl::unexpected(answer.error());
     auto key = parse_credentials_answer(*answer);
     if (!key) return fail("role " + in_quotes(role) + ": " + key.error().message);
@@ -433,13 +270,6 @@ Result<std::optional<SigningKey>> keys_of(const AwsProfile& profile) {
     SigningKey key{text_at("aws_access_key_id"), text_at("aws_secret_access_key"),
                    text_at("aws_session_token")};
     if (key.session_token.empty()) key.session_token = text_at("aws_security_token");
-    for (const std::string& each : {key.access_key_id, key.secret_access_key, key.session_token}) {
-        if (each.find('\n') != std::string::npos) {
-            return fail(
-                "has a key that spans several lines, because an indented line continues the "
-                "previous line; remove the indentation");
-        }
-    }
     for (const std::string& each : {key.access_key_id, key.secret_access_key}) {
         if (each.starts_with("${") || each.starts_with("$AWS_") || each.starts_with('<')) {
             return fail("has a placeholder for a key; write the key itself");

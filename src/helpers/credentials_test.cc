@@ -66,9 +66,6 @@ TEST(ProfileKeys, are_both_or_none) {
     EXPECT_EQ(keys_of({{"region", "x"}}), std::nullopt);
     EXPECT_EQ(keys_of({{"aws_access_key_id", "ID"}}).error().message,
               "lacks aws_access_key_id or aws_secret_access_key");
-    EXPECT_TRUE(keys_of({{"aws_access_key_id", "ID\naws_secret_access_key = s"}})
-                    .error()
-                    .message.starts_with("has a key that spans several lines"));
 }
 
 TEST(Credentials, of_a_profile_are_in_either_file_of_the_aws_tools) {
@@ -124,8 +121,8 @@ TEST(Credentials, that_cannot_be_used_are_explained) {
         EXPECT_NE(said.find(why), std::string::npos) << said;
     };
     expect("", "is empty");
-    expect("{\"AccessKeyId\": \"ID\"}", "is JSON; it must have a line [default]");
-    expect("default:\n  aws_access_key_id: ID\n", "is YAML; ");
+    expect("Access key ID,Secret access key\nID,s\n", "line 1: invalid INI");
+    expect("default:\n  aws_access_key_id: ID\n", "add the line [default]");
     expect("[Default]\naws_access_key_id = ID\n", "no profile 'default', but 'Default'");
     expect("[default]\naccess_key = ID\n", "has no aws_access_key_id, but 'access_key'");
     expect("[default]\nsource_profile = x\n", "has 'source_profile', which is not supported");

@@ -118,10 +118,6 @@ class HttpClient {
     std::unique_ptr<State> state_;
 };
 
-/// Everything but letters, digits and "-._~" as %XX; with `keep_slashes`, slashes stay too. What
-/// signatures are computed over, and right for any part of a URL.
-[[nodiscard]] std::string percent_encode(std::string_view text, bool keep_slashes = false);
-
 /// "https://host:8443": what of a URL may stand in a sentence. "the URL" if it cannot be read.
 [[nodiscard]] std::string site_of(const std::string& url);
 

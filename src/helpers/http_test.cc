@@ -9,12 +9,6 @@
 namespace scrimp::helpers {
 namespace {
 
-TEST(PercentEncoding, leaves_only_what_is_unreserved) {
-    EXPECT_EQ(percent_encode("aZ09-._~"), "aZ09-._~");
-    EXPECT_EQ(percent_encode("a b/c+d=\xC3\xA9"), "a%20b%2Fc%2Bd%3D%C3%A9");
-    EXPECT_EQ(percent_encode("a b/c", true), "a%20b/c");
-}
-
 TEST(Site, is_what_of_a_url_may_be_shown) {
     EXPECT_EQ(site_of("https://user:secret@host:8443/path?token=secret"), "https://host:8443");
     EXPECT_EQ(site_of("http://[::1]/"), "http://[::1]");

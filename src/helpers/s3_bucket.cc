@@ -18,6 +18,7 @@
 #include "helpers/http.h"
 #include "helpers/s3_answer.h"
 #include "runtime/loop/kernel_random.h"
+#include "text/url.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -54,41 +55,11 @@ std::string sha256_hex(std::string_view text) {
     return to_hex(to_bytes(sha256(text)));
 }
 
-/// The 32 bytes themselves.
-std::optional<char> escaped_byte(std::string_view text) {
-    if (text.size() < 3 || text.front() != '%') return std::nullopt;
-    const auto byte = parse_hex(text.substr(1, 2));
-    return byte ? std::optional(static_cast<char>(byte->front())) : std::nullopt;
-}
-
-/// A percent sign that escapes nothing stands for itself.
-std::string percent_decode(std::string_view text) {
-    std::string out;
-    while (!text.empty()) {
-        const auto escaped = escaped_byte(text);
-        out += escaped.value_or(text.front());
-        text.remove_prefix(escaped ? 3 : 1);
-    }
-    return out;
-}
-
-/// In a query, and only there, a plus sign is a space.
-std::string parameter_encoded_anew(std::string_view text) {
-    std::string spaced(text);
-    std::ranges::replace(spaced, '+', ' ');
-    return percent_encode(percent_decode(spaced));
-}
-
 std::string canonical_query(std::string_view query) {
-    std::vector<std::pair<std::string, std::string>> parameters;
-    while (!query.empty()) {
-        const std::string_view parameter = query.substr(0, query.find('&'));
-        query.remove_prefix(std::min(parameter.size() + 1, query.size()));
-        if (parameter.empty()) continue;
-        const std::size_t equals = std::min(parameter.find('='), parameter.size());
-        parameters.emplace_back(
-            parameter_encoded_anew(parameter.substr(0, equals)),
-            parameter_encoded_anew(parameter.substr(std::min(equals + 1, parameter.size()))));
+    QueryParameters parameters = parse_query(query).value_or(QueryParameters());
+    for (auto& [name, value] : parameters) {
+        name = percent_encoded(name);
+        value = percent_encoded(value);
     }
     std::ranges::sort(parameters);
     std::string out;
@@ -259,8 +230,9 @@ HttpHeaders sign(SignedParts parts, const Signing& signing, std::int64_t now) {
     parts.headers.insert(parts.headers.end(), added.begin(), added.end());
     const CanonicalHeaders headers = canonical(parts.headers);
 
-    const std::string path = parts.path.empty() ? "/" : percent_decode(parts.path);
-    const std::string request = std::string(parts.method) + "\n" + percent_encode(path, true) +
+    const std::string path =
+        parts.path.empty() ? "/" : percent_decoded(parts.path).value_or(std::string(parts.path));
+    const std::string request = std::string(parts.method) + "\n" + percent_encoded(path, true) +
                                 "\n" + canonical_query(parts.query) + "\n" + headers.lines + "\n" +
                                 headers.names + "\n" + body_digest;
 

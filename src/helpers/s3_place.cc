@@ -6,6 +6,7 @@
 
 #include "base/strings.h"
 #include "helpers/http.h"
+#include "text/url.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -66,11 +67,8 @@ std::string aws_endpoint_of(std::string_view region, const Environment& environm
 /// Dashboards show endpoints to copy with the bucket behind: "https://s3.example.com/BUCKET".
 std::string without_bucket_behind(std::string endpoint, std::string_view bucket) {
     endpoint = without_last_slashes(std::move(endpoint));
-    const std::size_t scheme = endpoint.find("://");
-    const std::size_t path =
-        scheme == std::string::npos ? std::string::npos : endpoint.find('/', scheme + 3);
     const std::string ending = "/" + std::string(bucket);
-    if (path != std::string::npos && endpoint.substr(path).ends_with(ending)) {
+    if (const auto url = split_url(endpoint); url && url->path.ends_with(ending)) {
         endpoint.resize(endpoint.size() - ending.size());
     }
     return without_last_slashes(std::move(endpoint));
@@ -143,20 +141,22 @@ Result<S3Place> read_place(const Settings& settings, const Environment& environm
 }
 
 S3Place with_bucket_in_host(S3Place place) {
-    place.endpoint.erase(place.endpoint.find("://") + 3, place.bucket.size() + 1);
+    std::string_view host = place.endpoint;
+    take_scheme(host);
+    place.endpoint.erase(place.endpoint.size() - host.size(), place.bucket.size() + 1);
     place.path_style = false;
     place.may_name_bucket = false;
     return place;
 }
 
 std::string url_of(const S3Place& place, std::string_view key) {
-    const std::string object = percent_encode(key, true);
+    const std::string object = percent_encoded(key, true);
     if (place.path_style) {
         return place.endpoint + "/" + place.bucket + (key.empty() ? "" : "/") + object;
     }
-    const std::size_t host = place.endpoint.find("://") + 3;
-    return place.endpoint.substr(0, host) + place.bucket + "." + place.endpoint.substr(host) + "/" +
-           object;
+    std::string_view host = place.endpoint;
+    const std::string scheme = take_scheme(host).value_or("https");
+    return scheme + "://" + place.bucket + "." + std::string(host) + "/" + object;
 }
 
 std::string list_url_of(const S3Place& place, std::string_view prefix,
@@ -164,8 +164,8 @@ std::string list_url_of(const S3Place& place, std::string_view prefix,
     // In the order of the alphabet: so they are signed.
     return url_of(place, "") + "?" +
            (continuation.empty() ? ""
-                                 : "continuation-token=" + percent_encode(continuation) + "&") +
-           "list-type=2&max-keys=1000&prefix=" + percent_encode(prefix);
+                                 : "continuation-token=" + percent_encoded(continuation) + "&") +
+           "list-type=2&max-keys=1000&prefix=" + percent_encoded(prefix);
 }
 
 bool may_redirect_to(const S3Place& place, const std::string& url) {

@@ -102,7 +102,9 @@ TEST_F(SeedFileTest, forgets_who_has_not_published_for_longer_than_the_expiry) {
 
 TEST_F(SeedFileTest, that_is_no_document_fails_to_be_read_and_is_overwritten) {
     put("seeds: none\n");
-    EXPECT_EQ(complaint(), path_ + ": not a seeds document: is YAML, not JSON");
+    EXPECT_EQ(complaint(), path_ +
+                               ": not a seeds document: line 1, column 1: invalid JSON: the text "
+                               "must begin with { or [");
     ASSERT_TRUE(add("10.0.0.1:1"));
     EXPECT_EQ(*read(), std::vector{*parse_endpoint("10.0.0.1:1")});
 }

@@ -69,8 +69,9 @@ TEST(EditedSeeds, are_named_where_they_cannot_be_read) {
               "seeds[5]: '10.0.0.1:1' contains a port that differs from \"port\"; keep one of them",
               "seeds[6]: port: '0' is not a port from 1 to 65535",
               "seeds[7]: '0.0.0.0' is a wildcard address; use a specific IP address"}));
-    EXPECT_EQ(parse_edited_seeds("seeds: none\n").error().message,
-              "not a seeds document: is YAML, not JSON");
+    EXPECT_EQ(
+        parse_edited_seeds("seeds: none\n").error().message,
+        "not a seeds document: line 1, column 1: invalid JSON: the text must begin with { or [");
     EXPECT_EQ(parse_edited_seeds("{}").error().message,
               "not a seeds document: the key 'seeds' is missing");
 }

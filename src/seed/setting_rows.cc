@@ -7,6 +7,7 @@
 #include "base/host_name.h"
 #include "base/quoting.h"
 #include "text/canonical.h"
+#include "text/url.h"
 
 namespace scrimp::seed {
 namespace {
@@ -22,14 +23,13 @@ constexpr std::size_t headers_max = 32;
 
 /// `is_base`: nothing may follow host and port. No message quotes the URL: it may hold a signature.
 void check_url(Fields& fields, std::string_view key, std::string_view url, bool is_base) {
-    const bool has_scheme = url.starts_with("http://") || url.starts_with("https://");
-    const std::string_view rest = has_scheme ? url.substr(url.find("://") + 3) : "";
-    const std::string_view host = rest.substr(0, rest.find_first_of("/?"));
-    if (host.empty() || rest.find_first_of(" \\\"<>#") != std::string_view::npos) {
+    const UrlParts parts = split_url(url).value_or(UrlParts());
+    if (!parts.is_web() || !url.starts_with(parts.scheme) ||
+        url.find_first_of(" \\\"<>#") != std::string_view::npos) {
         fields.refuse(key, "must be an address that begins with http:// or https://");
-    } else if (host.find('@') != std::string_view::npos) {
+    } else if (parts.has_user) {
         fields.refuse(key, "must not hold a user or password");
-    } else if (is_base && rest != host && rest.substr(host.size()) != "/") {
+    } else if (is_base && (parts.path.size() > 1 || parts.has_query)) {
         fields.refuse(key, "must end after the host and its port");
     }
 }

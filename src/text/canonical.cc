@@ -12,6 +12,7 @@
 #include "base/strings.h"
 #include "text/duration.h"
 #include "text/json_writer.h"
+#include "text/url.h"
 
 namespace scrimp::canonical {
 namespace {
@@ -424,10 +425,7 @@ Result<Json> command(const Json& typed) {
     if (!typed.is_string()) return typed;
     const std::string plain = plain_text(typed.get<std::string>());
     // `notify` also takes a URL, whose query is not shell syntax.
-    const std::size_t scheme_end = plain.find("://");
-    if (scheme_end != std::string::npos && scheme_end < plain.find('/') &&
-        plain.find(' ') == std::string::npos)
-        return Json::array({plain});
+    if (has_scheme(plain) && plain.find(' ') == std::string::npos) return Json::array({plain});
     if (plain.find_first_of("\"'\\$&|;<>()*?`~#") != std::string::npos) {
         return fail(as_typed(plain) +
                     " contains shell syntax, but commands are not run in a shell; write a list, "

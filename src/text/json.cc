@@ -1,25 +1,14 @@
 #include "text/json.h"
 
 #include <algorithm>
-#include <vector>
 
 #include "base/endpoint.h"
 #include "base/strings.h"
+#include "text/json_builder.h"
 #include "text/json_writer.h"
 
 namespace scrimp {
 namespace {
-
-/// "line 3, column 7". `offset` is the number of bytes read when the error was found, so it is one
-/// past the byte at fault.
-std::string place_of(std::string_view text, std::size_t offset) {
-    const std::string_view before = text.substr(0, offset == 0 ? 0 : offset - 1);
-    const auto line = 1 + std::ranges::count(before, '\n');
-    // If there is no newline, npos + 1 is 0.
-    const std::size_t line_start = before.rfind('\n') + 1;
-    return "line " + std::to_string(line) + ", column " +
-           std::to_string(before.size() - line_start + 1);
-}
 
 /// nlohmann's message without the names of its exception and its own position:
 /// "[json.exception.parse_error.101] parse error at line 1, column 2: syntax error while …".
@@ -36,103 +25,47 @@ std::string reason_of(const std::exception& error) {
     return printable(what, reason_chars_max);
 }
 
-/// Builds the tree from nlohmann's events and applies the additional checks. A handler that returns
-/// false stops the parser; `error` has the reason.
-class Builder final : public nlohmann::json_sax<Json> {
-  public:
-    Builder(std::string_view text, const JsonLimits& limits) : text_(text), limits_(limits) {}
-
-    bool null() override { return add(nullptr) != nullptr; }
-    bool boolean(bool value) override { return add(value) != nullptr; }
-    bool number_integer(number_integer_t value) override { return add(value) != nullptr; }
-    bool number_unsigned(number_unsigned_t value) override { return add(value) != nullptr; }
-    bool number_float(number_float_t value, const string_t&) override {
-        return add(value) != nullptr;
-    }
-    bool string(string_t& value) override { return add(std::move(value)) != nullptr; }
-    bool binary(binary_t&) override { return false; }  // Does not occur in text.
-
-    bool start_object(std::size_t) override { return open(Json::object()); }
-    bool start_array(std::size_t) override { return open(Json::array()); }
-    bool end_object() override { return close(); }
-    bool end_array() override { return close(); }
-
-    bool key(string_t& name) override {
-        key_ = lower(name);
-        if (!open_.back()->contains(key_)) return true;
-        error_ = "the key '" + printable(key_, key_chars_max) + "' appears twice";
-        return false;
+/// Passes nlohmann's events to the builder.
+struct StrictJsonEvents {
+    bool null() { return builder.value(nullptr); }
+    bool boolean(bool value) { return builder.value(value); }
+    bool number_integer(std::int64_t value) { return builder.value(value); }
+    bool number_unsigned(std::uint64_t value) { return builder.value(value); }
+    bool number_float(double value, const std::string&) { return builder.value(value); }
+    bool string(std::string& value) { return builder.value(std::move(value)); }
+    static bool binary(Json::binary_t&) { return false; }  // Text contains no binary values.
+    bool start_object(std::size_t) { return builder.open(Json::object()); }
+    bool start_array(std::size_t) { return builder.open(Json::array()); }
+    bool end_object() { return builder.close(); }
+    bool end_array() { return builder.close(); }
+    bool key(std::string& name) { return builder.key(name); }
+    /// The last of the `read` bytes has caused the error.
+    bool parse_error(std::size_t read, const std::string&, const std::exception& error) {
+        return builder.stop(text_position(text, read == 0 ? 0 : read - 1) + ": " +
+                            reason_of(error));
     }
 
-    bool parse_error(std::size_t offset, const std::string&,
-                     const nlohmann::detail::exception& error) override {
-        error_ = place_of(text_, offset) + ": " + reason_of(error);
-        return false;
-    }
-
-    [[nodiscard]] Json take_root() { return std::move(root_); }
-    [[nodiscard]] const std::string& error() const { return error_; }
-
-  private:
-    static constexpr std::size_t key_chars_max = 64;
-
-    Json* place(Json value) {
-        if (open_.empty()) {
-            root_ = std::move(value);
-            return &root_;
-        }
-        Json& parent = *open_.back();
-        if (parent.is_array()) {
-            parent.push_back(std::move(value));
-            return &parent.back();
-        }
-        Json& member = parent[key_];
-        member = std::move(value);
-        return &member;
-    }
-
-    /// Null if there are too many values; `error_` then has the reason.
-    Json* add(Json value) {
-        if (++values_ <= limits_.values_max) return place(std::move(value));
-        error_ = "holds more than " + std::to_string(limits_.values_max) + " values";
-        return nullptr;
-    }
-
-    bool open(Json container) {
-        if (open_.size() == limits_.depth_max) {
-            error_ = "nested more than " + std::to_string(limits_.depth_max) + " deep";
-            return false;
-        }
-        Json* const placed = add(std::move(container));
-        if (placed == nullptr) return false;
-        // The pointers stay valid, since only the innermost container grows.
-        open_.push_back(placed);
-        return true;
-    }
-
-    bool close() {
-        open_.pop_back();
-        return true;
-    }
-
-    std::string_view text_;
-    JsonLimits limits_;
-    std::size_t values_ = 0;
-    Json root_;
-    std::vector<Json*> open_;
-    std::string key_;
-    std::string error_;
+    std::string_view text;
+    JsonBuilder builder;
 };
 
 }  // namespace
+
+std::string text_position(std::string_view text, std::size_t offset) {
+    const std::string_view before = text.substr(0, offset);
+    // If there is no newline, npos + 1 is 0.
+    const std::size_t line_start = before.rfind('\n') + 1;
+    return "line " + std::to_string(1 + std::ranges::count(before, '\n')) + ", column " +
+           std::to_string(before.size() - line_start + 1);
+}
 
 Result<Json> parse_json(std::string_view text, const JsonLimits& limits) {
     if (text.size() > limits.bytes_max) {
         return fail("larger than " + std::to_string(limits.bytes_max) + " bytes");
     }
-    Builder builder(text, limits);
-    if (!Json::sax_parse(text, &builder)) return fail(builder.error());
-    return builder.take_root();
+    StrictJsonEvents events{text, JsonBuilder(limits)};
+    if (!Json::sax_parse(text, &events)) return fail(events.builder.error());
+    return events.builder.take_root();
 }
 
 const Json* find_member(const Json& object, std::string_view key) {

@@ -47,18 +47,9 @@ struct JsonLimits {
 /// The type of a value for use in sentences: "a number", "a list" …
 [[nodiscard]] std::string_view kind_of(const Json& value);
 
-// JSON that people write: configuration, application files, keyrings, seeds files.
-//
-// It may have comments (//, #, /* */), a comma before a closing bracket, white space of any kind
-// and every form that decode_text() knows. Everything else is as in parse_json(), which remains the
-// reader for peers and programs.
-
-/// Whether a message may repeat parts of the text.
-enum class Quoting : std::uint8_t { Shown, Hidden };
-
-/// The error is printable, and fits behind the name of the file: "is empty", "line 7, column 19: a
-/// comma is missing after "b1"; the line is: …".
-[[nodiscard]] Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits = {},
-                                             Quoting quoting = Quoting::Shown);
+/// Parses a file that people write. It may contain comments and trailing commas, and have any form
+/// that decode_text() accepts. Everything else is as in parse_json(). The error contains no value
+/// of the file, and follows the file's name: "is empty", or "line 7, column 19: …".
+[[nodiscard]] Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits = {});
 
 }  // namespace scrimp

@@ -46,7 +46,7 @@ class JsonEditor {
     [[nodiscard]] std::size_t next_token(std::size_t at) const {
         while (true) {
             const std::string_view rest = std::string_view(text_).substr(at);
-            if (rest.starts_with("//") || rest.starts_with('#')) {
+            if (rest.starts_with("//")) {
                 at = behind("\n", at);
             } else if (rest.starts_with("/*")) {
                 at = behind("*/", at + 2);
@@ -153,7 +153,7 @@ void set_member(Json& object, std::span<const std::string> path, const Json& val
 Result<std::string> with_member(std::string_view bytes, std::span<const std::string> path,
                                 const Json& value) {
     const JsonLimits limits{.bytes_max = std::string::npos / 4};
-    Result<Json> wanted = parse_edited_json(bytes, limits, Quoting::Hidden);
+    Result<Json> wanted = parse_edited_json(bytes, limits);
     if (!wanted) return tl::unexpected(wanted.error());
     if (!wanted->is_object()) return fail("is not a JSON object");
     set_member(*wanted, path, value);

@@ -18,13 +18,13 @@ std::string after_edit(std::string_view text, const std::vector<std::string>& pa
 }
 
 TEST(JsonEdit, keeps_comments_and_layout) {
-    const std::string file = "// Mine.\n{\n\t\"A\": 1, /* } */\n\t\"b\": {}  # \"c\": 0\n}\n";
+    const std::string file = "// Mine.\n{\n\t\"A\": 1, /* } */\n\t\"b\": {}  // \"c\": 0\n}\n";
     EXPECT_EQ(after_edit(file, {"a"}, "x"),
-              "// Mine.\n{\n\t\"A\": \"x\", /* } */\n\t\"b\": {}  # \"c\": 0\n}\n");
+              "// Mine.\n{\n\t\"A\": \"x\", /* } */\n\t\"b\": {}  // \"c\": 0\n}\n");
     const std::string longer = after_edit(file, {"c", "d"}, 2);
     EXPECT_EQ(
         longer,
-        "// Mine.\n{\n\t\"A\": 1, /* } */\n\t\"b\": {},  # \"c\": 0\n\t\"c\": {\"d\":2}\n}\n");
+        "// Mine.\n{\n\t\"A\": 1, /* } */\n\t\"b\": {},  // \"c\": 0\n\t\"c\": {\"d\":2}\n}\n");
     EXPECT_EQ(after_edit(longer, {"c"}, nullptr), file);
     EXPECT_EQ(after_edit(file, {"c", "d"}, nullptr), file);
     EXPECT_EQ(after_edit("[]", {"a"}, 1), "is not a JSON object");
@@ -32,7 +32,7 @@ TEST(JsonEdit, keeps_comments_and_layout) {
 
 // with_member() fails unless its text has the value that was asked for.
 TEST(JsonEdit, succeeds_wherever_comments_stand) {
-    constexpr std::array gaps{"", " ", "\n  ", "\r\n", "/*!\",}*/", " //!{\n", " #!\"\n"};
+    constexpr std::array gaps{"", " ", "\n  ", "\r\n", "/*!\",}*/", " //!{\n", " //!\"\n"};
     const std::vector<std::vector<std::string>> paths{{"a"}, {"z"}, {"e"}, {"b", "c"}, {"b", "z"}};
     Random random(1);
     for (int round = 0; round < 500; ++round) {

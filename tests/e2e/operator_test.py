@@ -76,7 +76,7 @@ class Operator(ClusterCase):
         remedy = "Set `worker_shutdown_timeout 4h;` in " + self.cluster.nginx.main
 
         def warns():
-            return remedy in str(told(self.cluster.balancer, "status").get("doubts"))
+            return remedy in str(told(self.cluster.balancer, "status")["problems"])
         held = self.cluster.held_request(WEB)
         self.cluster.wait_routed(self.cluster.add_backend("b2").start())
         wait_until(warns, 30, "the warning", every=0.2)

@@ -100,12 +100,8 @@ class Credentials(S3Case):
 
     def test_other_files_that_can_mean_one_thing(self):
         keys = f"aws_access_key_id = mine\naws_secret_access_key = {SECRET}\n"
-        for text in (keys,
-                     keys.replace("aws_", "export AWS_").replace(" = ", "="),
-                     f"[profile default]\n{keys}",
-                     keys.replace(" = ", " = \u201c").replace("\n", "\u201d\n"),
-                     f"\ufeffAccess key ID,Secret access key\r\nmine,{SECRET}\r\n",
-                     f'"User";"Access key ID";"Secret access key"\n"joe";"mine";"{SECRET}"'):
+        for text in (f"[profile default]\n{keys}",
+                     "[default]\n" + keys.replace(" = ", " = \u201c").replace("\n", "\u201d\n")):
             with self.subTest(text):
                 variables = {"AWS_SHARED_CREDENTIALS_FILE": self.write("credentials", text)}
                 self.assertEqual(self.signed_by(variables), "mine")

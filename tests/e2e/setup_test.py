@@ -161,6 +161,10 @@ class WrongTurns(SetupCase):
                         "not an address or interface")
         self.assertIn('"192.168.1.5"', at_terminal(machine, f"{command} --print", "192.168.1.5"))
         command += f" --address {BALANCER}"
+        for flag in ("--proxy", "--tunnel-endpoint", "--email", "--public-dns", "--dns-token-file",
+                     "--seeds", "--timeout"):
+            rejected = self.type(machine, f"! {command} --print {flag} '?junk'")
+            self.assertRegex(rejected, f"junk|{flag[2:]}")
         printed = self.type(machine, f"{command} --print 2>/dev/null")
         for port in (443, 9999):
             with machine.network.enter(), listen_on("0.0.0.0", port):

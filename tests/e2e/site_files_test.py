@@ -72,6 +72,8 @@ class SiteFiles(Planning):
                 ([entry(basic_auth=None)], DEGRADED, "basic auth -> everybody"),
                 ([guarded, entry(OTHER, 8081, forward_auth="sso/check")], WELL, "would reject"),
                 ([guarded, entry(OTHER)], DEGRADED, "reaches the same application"),
+                ([guarded, entry(OTHER, 8081, plain_http=True)], DEGRADED, "would reject"),
+                ([guarded, entry(port=8081, name="rival")], DEGRADED, "would reject"),
                 ([guarded | {"forward-auth": "sso/check"}], DEGRADED, "would return 503")):
             for name in ("sites", "temporary"):
                 self.assertIn(message, self.assert_changes_nothing(

@@ -43,9 +43,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     SCRIMP_ASSERT(error.message.find("Token-Of-Ours") == std::string::npos);
     if (const auto leaves = parse_xml(text)) SCRIMP_ASSERT(leaves->size() <= xml_leaves_max);
     for (const AwsFile file : {AwsFile::Credentials, AwsFile::Config}) {
-        const auto profile = find_profile(text, file, "default");
-        if (!profile) continue;
-        if (const auto key = keys_of(*profile); !key) check_sentence(key.error().message);
+        auto profiles = parse_aws_profiles(text, file);
+        if (!profiles) continue;
+        if (const auto key = keys_of((*profiles)["default"]); !key)
+            check_sentence(key.error().message);
     }
     if (const auto key = parse_credentials_answer(text); !key) {
         check_sentence(key.error().message);

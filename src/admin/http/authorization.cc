@@ -6,6 +6,7 @@
 
 #include "admin/http/http.h"
 #include "base/strings.h"
+#include "text/url.h"
 
 namespace scrimp::admin {
 namespace {
@@ -40,13 +41,9 @@ bool is_cross_site(const Request& request) {
     const std::string_view site = header(request, "sec-fetch-site");
     // "none" means that the user entered the address.
     if (!site.empty() && site != "same-origin" && site != "none") return true;
-    const std::string_view origin = header(request, "origin");
+    std::string_view origin = header(request, "origin");
     if (origin.empty()) return false;
-    constexpr std::string_view behind_scheme = "://";
-    const std::size_t scheme = origin.find(behind_scheme);
-    return scheme == std::string_view::npos ||
-           !equal_but_for_case(origin.substr(scheme + behind_scheme.size()),
-                               header(request, "host"));
+    return !take_scheme(origin) || !equal_but_for_case(origin, header(request, "host"));
 }
 
 Response refuse_token(const Request& request) {

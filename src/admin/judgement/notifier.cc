@@ -9,6 +9,7 @@
 #include "text/json.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
+#include "text/url.h"
 
 namespace scrimp::admin {
 namespace {
@@ -172,7 +173,8 @@ NotificationRequest notification_request(const std::string& url, const std::stri
     const std::string text = notification_text(alerts);
     const bool is_bad = std::ranges::any_of(alerts, &Alert::is_bad);
     constexpr std::string_view ntfy_prefix = "ntfy+";
-    if (url.substr(0, url.find('/', url.find("://") + 3)).find("ntfy") != std::string::npos) {
+    const UrlParts parts = split_url(url).value_or(UrlParts());
+    if (url.starts_with(ntfy_prefix) || parts.authority.find("ntfy") != std::string::npos) {
         return {url.starts_with(ntfy_prefix) ? url.substr(ntfy_prefix.size()) : url,
                 {"Content-Type: text/plain; charset=utf-8", "Title: Scrimp LB on " + sender,
                  is_bad ? "Priority: high" : "Priority: default"},

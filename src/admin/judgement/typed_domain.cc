@@ -137,7 +137,7 @@ void append_label(std::string& text, std::string_view label) {
     if (small.starts_with(prefix) && small.size() <= host_label_chars_max) {
         const auto points = decoded(std::string_view(small).substr(prefix.size()));
         if (points && is_plain(*points)) {
-            for (const char32_t point : *points) append_utf8(text, point);
+            text += to_utf8(*points);
             return;
         }
     }

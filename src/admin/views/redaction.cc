@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "text/canonical.h"
+#include "text/url.h"
 
 namespace scrimp::admin {
 namespace {
@@ -14,13 +15,10 @@ constexpr std::size_t secret_chars_min = 8;
 
 /// "https://host:443/…": the rest may contain a signature or be the secret itself.
 std::string host_of(std::string_view url) {
-    const std::size_t scheme = url.find("://");
-    if (scheme == std::string_view::npos) return std::string(redacted);
-    const std::size_t end = std::min(url.find_first_of("/?#", scheme + 3), url.size());
-    const std::string host(url.substr(0, end));
-    // It contains a password.
-    if (host.find('@') != std::string::npos) return std::string(redacted);
-    return end == url.size() ? host : host + "/" + std::string(redacted);
+    const auto parts = split_url(url);
+    if (!parts || parts->has_user) return std::string(redacted);
+    const bool has_more = !parts->path.empty() || parts->has_query || parts->has_fragment;
+    return parts->scheme + "://" + parts->authority + (has_more ? "/" + std::string(redacted) : "");
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -282,15 +281,6 @@ Result<AdminToken> obtain_admin_token(const std::string& path) {
         return fail(path + ": must hold a token of at least " + std::to_string(token_chars_min) +
                     " letters, digits and -._~+/= and nothing else; remove the file, and the node "
                     "makes one");
-    }
-    // The node's own tokens end with a line break, so this is the start of one.
-    std::error_code ignored;
-    if (path.ends_with("/admin-token") && token.size() < 2 * token_bytes &&
-        token.find_first_not_of("0123456789abcdef") == std::string::npos &&
-        std::filesystem::file_size(path, ignored) == token.size()) {
-        return fail(path +
-                    ": the token is cut off; remove the file, and the node makes a new one. "
-                    "If the token is your own, end it with a line break");
     }
     return AdminToken{.secret = **std::move(found)};
 }

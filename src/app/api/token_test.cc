@@ -65,11 +65,8 @@ TEST_F(AdminToken, is_the_same_whatever_editor_saved_it) {
     }
 }
 
-TEST_F(AdminToken, is_refused_if_it_is_cut_off) {
-    const std::string half(32, 'a');
-    put(half, 0600);
-    EXPECT_NE(refusal().find("cut off"), std::string::npos) << refusal();
-    put(half + "\n", 0600);
+TEST_F(AdminToken, may_be_hexadecimal_without_a_line_break) {
+    put(std::string(32, 'a'), 0600);
     EXPECT_EQ(refusal(), "accepted");
 }
 

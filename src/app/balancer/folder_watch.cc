@@ -11,10 +11,10 @@
 #include <fmt/format.h>
 
 #include "app/engines/common/processes.h"
-#include "plan/hints/words.h"
 #include "problems/site_kinds.h"
 #include "runtime/host/file_access.h"
 #include "service/routing/places.h"
+#include "text/shell.h"
 
 namespace scrimp::app {
 namespace {
@@ -73,7 +73,7 @@ std::string unreadable_folder_fix(const std::filesystem::path& path, const std::
             "Move the site's files below /srv, and run `scrimplb set {} folder PATH`.", site);
     }
     return fmt::format("Run `chmod o+{} {}`, or give that user access in another way.",
-                       path.extension() == ".html" ? "r" : "x", plan::shell_quoted(path.string()));
+                       path.extension() == ".html" ? "r" : "x", shell_quoted(path.string()));
 }
 
 /// Returns the first part of the path that the proxy cannot enter or read, or an empty string. The

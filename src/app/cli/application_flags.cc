@@ -39,7 +39,7 @@ void add_key_flag(CLI::App& command, const KeySpec& key, const OptionExample& sh
     for (const bool on : {true, false}) {
         // The count is negative for --KEY=false.
         const auto take = [&values, on](std::int64_t count) {
-            values = {(count > 0) == on ? "true" : "false"};
+            values.emplace_back((count > 0) == on ? "true" : "false");
         };
         const bool is_default = on == (key.default_json == "true");
         command.add_flag_function((on ? "--" : "--no-") + name, take, (on ? "" : "do not ") + help)

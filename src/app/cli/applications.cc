@@ -11,6 +11,7 @@
 #include "base/ascii.h"
 #include "service/application/application.h"
 #include "text/json.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -52,8 +53,7 @@ std::string weight_complaint(const std::string& text) {
 
 int print_weight(const WeightWords& words) {
     const auto answer =
-        ask_node(words.admin,
-                 "/v1/weight?application=" + runtime::percent_encoded(words.application))
+        ask_node(words.admin, "/v1/weight?application=" + percent_encoded(words.application))
             .and_then([](const auto& got) { return parse_struct<admin::WeightAnswer>(got.body); });
     if (!answer) return report_error(answer.error().message);
     std::string text = std::to_string(answer->weight);

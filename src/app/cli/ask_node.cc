@@ -17,6 +17,7 @@
 #include "base/ascii.h"
 #include "runtime/host/idn.h"
 #include "service/input/site.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -74,9 +75,9 @@ void add_watch(CLI::App& command, const std::shared_ptr<AdminOptions>& options) 
 }
 
 std::string subject_in_query(const std::string& typed) {
-    if (ascii::is_printable(typed)) return runtime::percent_encoded(typed);
+    if (ascii::is_printable(typed)) return percent_encoded(typed);
     const auto url = service::parse_url(typed, runtime::domain_in_punycode);
-    return runtime::percent_encoded(url ? url->text() : typed);
+    return percent_encoded(url ? url->text() : typed);
 }
 
 Result<runtime::AdminAnswer> ask_node(const AdminOptions& options, const std::string& target) {

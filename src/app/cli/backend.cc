@@ -172,11 +172,8 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     undrain->footer("Example:\n  scrimplb undrain shop --wait\n");
     undrain->add_flag("--wait", resumes->wait, "Wait until the balancers send requests again");
     add_timeout(*undrain, *resumes)->needs("--wait");
-    verbs.push_back({undrain, [resumes] {
-                         // A node of an earlier version refuses the key.
-                         return act(*resumes, "/v1/ready",
-                                    resumes->wait ? Json{{"wait", true}} : Json::object());
-                     }});
+    verbs.push_back(
+        {undrain, [resumes] { return act(*resumes, "/v1/ready", {{"wait", resumes->wait}}); }});
 
     CLI::App* const maint =
         cli.add_subcommand("maintenance", "Take an application or a backend out of service");

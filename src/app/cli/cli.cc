@@ -14,19 +14,17 @@
 #include <CLI/CLI.hpp>
 
 #include "app/activation/protocol.h"
-#include "app/cli/usage_errors.h"
+#include "app/cli/parser.h"
 #include "app/cli/verb.h"
 #include "app/commands/commands.h"
 #include "app/config/config.h"
 #include "app/daemon/daemon.h"
 #include "app/engines/common/run_check.h"
 #include "app/engines/engines.h"
-#include "base/ascii.h"
 #include "providers/providers.h"
 #include "proxy/engines.h"
 #include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
-#include "text/pasted_words.h"
 
 namespace scrimp::app {
 namespace {
@@ -115,6 +113,7 @@ CLI::App* add_keygen(CLI::App& cli, KeygenOptions& options) {
     CLI::App* const command = cli.add_subcommand("keygen", "Generate a key for encrypting gossip");
     command->footer("Example:\n  scrimplb keygen --output /etc/scrimplb/keyring.json\n");
     command->add_option("--bits", options.bits, "The key's size: 128, 192 or 256")
+        ->transform(decimal_number)
         ->capture_default_str();
     command
         ->add_option("--output", options.output,
@@ -190,31 +189,6 @@ std::optional<int> run_plain_verb(const std::vector<std::string>& words) {
     return std::nullopt;
 }
 
-/// Returns the exit status if the words are wrong, or ask for the help or the version.
-std::optional<int> parse_command_line(CLI::App& cli, const std::vector<std::string>& words) {
-    if (has_unknown_command(cli, words))
-        return report_parse_error(cli, CLI::ExtrasError(words), words);
-    const std::vector<std::string> rewritten = rewrite_go_flags(words);
-    try {
-        cli.parse(std::vector<std::string>(rewritten.rbegin(), rewritten.rend()));
-    } catch (const CLI::ParseError& error) {
-        return error.get_exit_code() == 0 ? cli.exit(error) : report_parse_error(cli, error, words);
-    }
-    return std::nullopt;
-}
-
-/// Runs the verb, unless it would do something that the user did not mean. `serve` and `unset`
-/// check their own arguments, so their hint follows their error.
-int run_with_hints(const Verb& verb, CLI::App& cli, const std::vector<std::string>& words) {
-    const plan::Grammar grammar = grammar_of(cli);
-    if (const auto hint = plan::hint_for_accepted(words, grammar)) return report_hint(cli, *hint);
-    const int status = verb.run();
-    const std::string& name = verb.command->get_name();
-    if (status != exit_usage || (name != "serve" && name != "unset")) return status;
-    const auto hint = plan::hint_for_rejected(words, grammar);
-    return hint ? report_hint(cli, {.advice = hint->advice}) : status;
-}
-
 /// Returns the exit status, or nothing if the words ask for a node. The parser takes a quarter of a
 /// node's memory, so it must be gone before that runs.
 std::optional<int> run_verb(const std::vector<std::string>& words, std::string& config_path,
@@ -223,7 +197,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     const bool shows_all = !words.empty() && words.front() == "--help-all";
     cli.footer(runtime::with_local_commands(examples) + (shows_all ? general_rules : ""));
     cli.formatter(make_help_formatter(shows_all));
-    // The last one counts, as with Go's flags: an alias may have brought the first.
+    // parse_command_line() decides which flags may be repeated.
     cli.option_defaults()->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
     cli.set_version_flag("--version", std::string("scrimplb " SCRIMP_VERSION));
     cli.add_flag_callback("--help-all", [] { throw CLI::CallForHelp(); }, "List all commands");
@@ -269,7 +243,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
 
     if (const std::optional<int> status = parse_command_line(cli, words)) return status;
     for (const Verb& verb : verbs) {
-        if (verb.command->parsed()) return run_with_hints(verb, cli, words);
+        if (verb.command->parsed()) return verb.run();
     }
     if (keygens->parsed()) return keygen(made, std::cout, std::cerr);
     if (keyrings->parsed()) {
@@ -291,18 +265,8 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
 
 }  // namespace
 
-std::vector<std::string> rewrite_go_flags(std::vector<std::string> words) {
-    for (std::string& word : words) {
-        if (word == "--") break;
-        const bool one_dash =
-            word.size() > 2 && word[0] == '-' && word[1] != '-' && !ascii::is_digit(word[2]);
-        if (one_dash) word.insert(0, "-");
-    }
-    return words;
-}
-
 int run_command_line(const std::vector<std::string>& typed) {
-    const std::vector<std::string> words = with_usual_flags(plain_words(typed));
+    const std::vector<std::string> words = with_usual_flags(typed);
     if (const auto code = run_plain_verb(words)) return *code;
     std::string config_path = usual_config;
     bool enumerate = false;

@@ -11,10 +11,6 @@ class FormatterBase;
 
 namespace scrimp::app {
 
-/// Makes Go's flags readable for a GNU-style parser: `-config-file x` and `-config-file=x` get a
-/// second dash. Single letters (-h) and everything after `--` stay unchanged.
-[[nodiscard]] std::vector<std::string> rewrite_go_flags(std::vector<std::string> words);
-
 /// Runs the command that `words` name, without the program's name. Errors are one sentence on
 /// standard error.
 [[nodiscard]] int run_command_line(const std::vector<std::string>& typed);

@@ -8,17 +8,18 @@ namespace scrimp::app {
 
 using Words = std::vector<std::string>;
 
-TEST(CommandLine, reads_flags_as_go_writes_them) {
-    EXPECT_EQ(rewrite_go_flags({"-config-file", "a.json", "-enumerate-network"}),
-              (Words{"--config-file", "a.json", "--enumerate-network"}));
-    EXPECT_EQ(rewrite_go_flags({"-config-file=-odd-.json"}), (Words{"--config-file=-odd-.json"}));
-    EXPECT_EQ(rewrite_go_flags({"-enumerate-network=false", "-version"}),
-              (Words{"--enumerate-network=false", "--version"}));
+/// Returns the first line of the error.
+static std::string usage_error(const Words& words) {
+    testing::internal::CaptureStderr();
+    EXPECT_EQ(run_command_line(words), 2);
+    const std::string error = testing::internal::GetCapturedStderr();
+    return error.substr(0, error.find('\n')).erase(0, error.find(' ') + 1);
 }
 
-TEST(CommandLine, leaves_other_words_alone) {
-    const Words words{"--config-file", "x", "-h", "-", "validate", "--", "-looks-like-a-flag"};
-    EXPECT_EQ(rewrite_go_flags(words), words);
+TEST(CommandLine, reads_flags_as_go_writes_them) {
+    for (const Words& words : {Words{"-config-file", "/-odd.json", "-enumerate-network=F"},
+                               Words{"-config-file=/-odd.json", "-enumerate-network=false"}})
+        EXPECT_NE(usage_error(words).find("/-odd.json"), std::string::npos);
 }
 
 TEST(CommandLine, answers_questions_about_itself_with_success) {
@@ -61,40 +62,50 @@ TEST(CommandLine, has_a_short_help_and_the_verbs_of_other_programs) {
         << "a flag is in no group";
 }
 
-TEST(CommandLine, suggests_the_verb_that_was_meant) {
-    const auto said = [](const Words& words) {
-        testing::internal::CaptureStderr();
-        EXPECT_EQ(run_command_line(words), 2);
-        return testing::internal::GetCapturedStderr();
-    };
-    const std::string use = "Use this command:\n  scrimplb ";
-    EXPECT_EQ(said({"statsu"}),
-              "scrimplb: there is no 'statsu'; did you mean 'status'?\n" + use + "status\n");
-    EXPECT_EQ(
-        said({"config", "histroy"}),
-        "scrimplb: there is no 'histroy'; did you mean 'history'?\n" + use + "config history\n");
-    EXPECT_EQ(said({"maint", "onn", "a b"}),
-              "scrimplb: there is no 'onn'; did you mean 'on'?\n" + use + "maintenance on 'a b'\n");
-    EXPECT_EQ(said({"history"}),
-              "scrimplb: there is no 'history'; did you mean 'config history'?\n" + use +
-                  "config history\n");
-    EXPECT_EQ(
-        said({"qwertz"}),
-        "scrimplb: there is no 'qwertz' command\nTo list all commands:\n  scrimplb --help-all\n");
+TEST(CommandLine, suggests_a_spelling_or_a_page_and_never_a_command) {
+    EXPECT_EQ(usage_error({"statsu"}), "there is no command 'statsu'. Did you mean 'status'?");
+    EXPECT_EQ(usage_error({"config", "histroy"}),
+              "there is no command 'config histroy'. Did you mean 'history'?");
+    EXPECT_EQ(usage_error({"qwertz", "a.example", "80"}), "there is no command 'qwertz'.");
+    EXPECT_EQ(usage_error({"remove", "a.example"}),
+              "there is no command 'remove'. See `scrimplb help unserve`.");
+    EXPECT_EQ(usage_error({"serve", "a.example:8883", "tcp://1883", "--tls"}),
+              "`scrimplb serve` has no flag '--tls'. See /usr/share/doc/scrimplb/tls.md.");
+    EXPECT_EQ(usage_error({"serve", "a.example", "80", "--helth-check", "/"}),
+              "`scrimplb serve` has no flag '--helth-check'. Did you mean 'health-check'?");
+    EXPECT_TRUE(usage_error({"set", "a.example", "alow", "::1"})
+                    .starts_with("'alow' is not an option of a site. Did you mean 'allow'?"));
+    EXPECT_EQ(usage_error({"set", "allow", "::1"}),
+              "'allow' is an option of a site, so name the site first");
 }
 
 TEST(CommandLine, says_what_is_missing) {
-    const auto said = [](const Words& words) {
-        testing::internal::CaptureStderr();
-        EXPECT_EQ(run_command_line(words), 2);
-        return testing::internal::GetCapturedStderr();
-    };
-    EXPECT_EQ(said({"config"}),
-              "scrimplb config: one of these words is needed: history diff render rollback unpin\n"
-              "Run with --help for more information: scrimplb config --help\n");
-    EXPECT_EQ(said({"explain"}),
-              "scrimplb: subject is required\n"
-              "Run with --help for more information: scrimplb explain --help\n");
+    EXPECT_EQ(usage_error({"config"}),
+              "a command is needed: history, diff, render, rollback, unpin");
+    EXPECT_EQ(usage_error({"explain"}), "subject is required");
+}
+
+TEST(CommandLine, rejects_what_would_be_dropped_or_misread) {
+    for (const auto& [words, cause] : std::initializer_list<std::pair<Words, const char*>>{
+             {{"serve", "a.example", "80", "--cache=10m"}, "--cache is a switch"},
+             {{"serve", "a.example", "80", "--drop-guards="}, "--drop-guards is a switch"},
+             {{"serve", "a.example", "80", "--cache", "--no-cache"}, "several different"},
+             {{"serve", "a.example", "80", "--name", "--cache"}, "--name needs a value"},
+             {{"serve", "a.example", "80", "--allow=", "::1"}, "--allow needs a value"},
+             {{"serve", "a.example", "80", "\u2014allow", "::1"}, "typographic dash"},
+             {{"serve", "a.example", "80", "--basic-auth=“ann”"}, "typographic quote"},
+             {{"serve", "tcp", "22"}, "is not a domain"},
+             {{"serve", "a.example", "--redirect-to", "off"}, "is not a switch"},
+             {{"set", "a.example", "basic-auth", "on"}, "is not a switch"},
+             {{"set", "a.example", "forward-auth", "false"}, "is not a switch"},
+             {{"set", "a.example", "host-header", "none"}, "is not a switch"},
+             {{"join", "scrimp_0123"}, "takes the address of a node"},
+             {{"drain", ""}, "an argument is empty"},
+             {{"drain", "shop", "--target", ""}, "--target needs a value"},
+             {{"drain", "shop", "--target", "1", "--target=2"}, "--target is given twice"},
+             {{"logs", "shop", "-n", "0x10"}, "is not a whole number"},
+             {{"--config-file", "/a.json", "status"}, "write --config-file after the command"}})
+        EXPECT_NE(usage_error(words).find(cause), std::string::npos) << cause;
 }
 
 TEST(CommandLine, colours_states_and_nothing_else) {

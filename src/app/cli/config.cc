@@ -12,6 +12,7 @@
 #include "app/cli/ask_node.h"
 #include "app/config/sections.h"
 #include "app/setup/plan_review.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -51,11 +52,9 @@ int print_text(const ConfigOptions& options, const std::string& target) {
 }
 
 Json rollback_body(const ConfigOptions& options) {
-    Json body{{"generation", options.generation}};
-    // Earlier versions refuse a key that they do not know.
-    if (options.drop_guards) body["drop-guards"] = true;
-    if (options.dry_run) body["dry-run"] = true;
-    return body;
+    return {{"generation", options.generation},
+            {"drop-guards", options.drop_guards},
+            {"dry-run", options.dry_run}};
 }
 
 /// Returns the protection that the rollback would remove, if nothing else would prevent it.
@@ -107,18 +106,16 @@ void add_config_verbs(CLI::App& cli, Verbs& verbs) {
                      "The generation to compare with (default: the current state)");
     verbs.push_back({diff, [options] {
                          return print_text(
-                             *options,
-                             "/v1/config/diff?from=" + runtime::percent_encoded(options->from) +
-                                 "&to=" + runtime::percent_encoded(options->to));
+                             *options, "/v1/config/diff?from=" + percent_encoded(options->from) +
+                                           "&to=" + percent_encoded(options->to));
                      }});
 
     CLI::App* const render = add("render", "Print the generated configuration");
     render->add_option("generation", options->generation,
                        "The generation to print (default: the current state)");
     verbs.push_back({render, [options] {
-                         return print_text(*options,
-                                           "/v1/config/render?generation=" +
-                                               runtime::percent_encoded(options->generation));
+                         return print_text(*options, "/v1/config/render?generation=" +
+                                                         percent_encoded(options->generation));
                      }});
 
     for (CLI::App* const command : {diff, render}) {

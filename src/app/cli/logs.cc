@@ -16,6 +16,7 @@
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/time_span.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -61,7 +62,7 @@ int print_joined(Json events, const Result<runtime::AdminAnswer>& recent) {
 }
 
 int print_events(const LogWords& words, bool only_news) {
-    const std::string since = "?since=" + runtime::percent_encoded(words.since);
+    const std::string since = "?since=" + percent_encoded(words.since);
     const bool is_number = std::ranges::all_of(words.since, ascii::is_digit);
     const auto earlier =
         is_number ? Result<std::string>() : ask_optional(words, "/v1/history/events" + since);
@@ -84,7 +85,7 @@ Result<admin::RequestList> ask_requests(AdminOptions node, const admin::RequestQ
     node.format = "json";
     auto list = ask_node(node, fmt::format("/v1/requests?site={}&failures={}&lines={}&after={}",
                                            subject_in_query(query.site), query.failures_only,
-                                           query.lines, runtime::percent_encoded(query.after)))
+                                           query.lines, percent_encoded(query.after)))
                     .and_then([](const auto& answer) {
                         return parse_struct<admin::RequestList>(answer.body);
                     });
@@ -149,6 +150,7 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
         logs->add_option("-n,--lines", words->query.lines,
                          "The number of requests to show (default: 20)")
             ->type_name("N")
+            ->transform(decimal_number)
             ->needs(site);
     verbs.push_back({logs, [words, lines] {
                          if (words->query.site.empty() && !words->query.failures_only)

@@ -8,7 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
-#include "plan/hints/words.h"
+#include "base/endpoint.h"
 #include "text/json.h"
 
 namespace scrimp::app {
@@ -71,10 +71,20 @@ int send_node_action(const NodeWords& words, const std::string& path, const Json
     return act_and_print(words.admin, path, body);
 }
 
+int join_nodes(const NodeWords& words) {
+    if (words.addresses.back().starts_with("scrimp_")) {
+        return report_error(
+            "`join` takes the address of a node. For an invitation, see `scrimplb help setup`",
+            exit_usage);
+    }
+    return send_node_action(words, "/v1/join", {{"addresses", words.addresses}});
+}
+
 /// Users of certbot expect `revoke` to take a domain, but a node's name may look like one too.
 int revoke_node(const NodeWords& words) {
     const int status = send_node_action(words, "/v1/revoke", {{"node", words.node}});
-    if (status == 0 || !plan::looks_like_site(words.node)) return status;
+    if (status == 0 || words.node.find('.') == std::string::npos || parse_ip(words.node))
+        return status;
     return report_error(
         "`revoke` removes a machine. To revoke a certificate, see \"Account and keys\" in tls.md",
         status);
@@ -98,10 +108,7 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         });
 
     const auto [join, joined] =
-        add("join", "Join a cluster through the nodes at these addresses", join_footer,
-            [](const NodeWords& words) {
-                return send_node_action(words, "/v1/join", {{"addresses", words.addresses}});
-            });
+        add("join", "Join a cluster through the nodes at these addresses", join_footer, join_nodes);
     join->add_option("address", joined->addresses, "The address of a node")
         ->type_name("ADDRESS[:PORT]")
         ->required();

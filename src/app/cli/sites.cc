@@ -110,6 +110,10 @@ int run_set_setting(const SiteArguments& arguments, bool removes) {
                                 : arguments.site + " needs a value; `scrimplb unset` removes it",
                             exit_usage);
     }
+    if (setting && !removes) {
+        if (const Result<void> checked = check_not_switch(setting->spec, value.front()); !checked)
+            return report_error(checked.error().message, exit_usage);
+    }
     return run_request(setting, arguments,
                        [&value](const auto& found, const auto& node, const auto& command) {
                            return set_setting(found, value, node, command).map([] { return 0; });

@@ -5,6 +5,7 @@
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -48,8 +49,7 @@ std::shared_ptr<SurveyOptions> add_words(CLI::App& command, const char* footer) 
 int ask_survey(const SurveyOptions& options, const std::string& view,
                const std::string& parameter) {
     std::string target = "/v1/survey?view=" + view;
-    if (!options.name.empty())
-        target += "&" + parameter + "=" + runtime::percent_encoded(options.name);
+    if (!options.name.empty()) target += "&" + parameter + "=" + percent_encoded(options.name);
     return ask_and_print(options, target);
 }
 

@@ -66,6 +66,9 @@ void add_token_verbs(CLI::App& cli, Verbs& verbs);
 /// Adds --format. `format` must outlive the parsing.
 void add_format(CLI::App& command, std::string& format);
 
+/// A transform for numeric options, which CLI11 would read as octal after a leading zero.
+[[nodiscard]] std::string decimal_number(const std::string& typed);
+
 /// Prints "scrimplb: SENTENCE" to standard error, with escaped letters restored. Returns `status`.
 int report_error(const std::string& sentence, int status = exit_failed);
 

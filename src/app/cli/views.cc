@@ -6,6 +6,7 @@
 #include "admin/history/hour_record.h"
 #include "app/cli/ask_node.h"
 #include "text/time_span.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -78,7 +79,7 @@ void add_status_verb(CLI::App& cli, Verbs& verbs) {
                          if (options->site.empty()) return check_and_print(*options, "/v1/status");
                          return check_and_print(
                              *options, "/v1/history?site=" + subject_in_query(options->site) +
-                                           "&since=" + runtime::percent_encoded(options->since));
+                                           "&since=" + percent_encoded(options->since));
                      }});
 }
 

@@ -352,28 +352,27 @@ TEST(Config, names_type_and_range_of_each_value_at_fault) {
 }
 
 TEST(Config, tells_all_mistakes_in_one_run) {
-    EXPECT_EQ(
-        refusal(parse(R"({"port":0,"lb":1,"backend-config":{"application-config-dir":
+    EXPECT_EQ(refusal(parse(R"({"port":0,"lb":1,"backend-config":{"application-config-dir":
                                 "apps.d","applications":[7]},"hello":1})")),
-        "scrimp.json: lb: must be true or false, not a number\n"
-        "scrimp.json: port: '0' is not a port from 1 to 65535\n"
-        "scrimp.json: backend-config.applications[0]: an application must be an object, not "
-        "a number\n"
-        "scrimp.json: hello: unknown key\n"
-        "apps.d/b.json: application-port: '0' is not a port from 1 to 65535\n"
-        "apps.d/c.json: line 2, column 3: quotes are missing around a key; write \"oops\"; the "
-        "line is: oops");
+              "scrimp.json: lb: must be true or false, not a number\n"
+              "scrimp.json: port: '0' is not a port from 1 to 65535\n"
+              "scrimp.json: backend-config.applications[0]: an application must be an object, not "
+              "a number\n"
+              "scrimp.json: hello: unknown key\n"
+              "apps.d/b.json: application-port: '0' is not a port from 1 to 65535\n"
+              "apps.d/c.json: line 2, column 3: invalid JSON: a comma is missing, or a key or a "
+              "string is not in double quotes");
 }
 
 TEST(Config, points_at_a_syntax_error_and_at_a_missing_file) {
     EXPECT_EQ(refusal(parse("{\n\"lb\": true\n\"port\": 1}")),
-              "scrimp.json: line 2, column 11: a comma is missing after true; the line is: \"lb\": "
-              "true");
+              "scrimp.json: line 3, column 1: invalid JSON: a comma or a colon is missing before "
+              "this string");
     EXPECT_EQ(refusal(parse(R"({"lb":true,"Lb":false})")),
-              "scrimp.json: line 1, column 12: a key appears twice: 'lb'; the line is: "
-              "{\"lb\":true,\"Lb\":false}");
+              "scrimp.json: line 1, column 15: the key 'lb' appears twice");
     EXPECT_EQ(refusal(parse("")), "scrimp.json: is empty");
-    EXPECT_EQ(refusal(parse("lb: true\n")), "scrimp.json: is YAML, not JSON");
+    EXPECT_EQ(refusal(parse("lb: true\n")),
+              "scrimp.json: line 1, column 1: invalid JSON: the text must begin with { or [");
     EXPECT_EQ(refusal(parse("[]")), "scrimp.json: must be an object, not a list");
     EXPECT_EQ(refusal(load_config("/nowhere/scrimp.json")),
               "/nowhere/scrimp.json: there is no such file");

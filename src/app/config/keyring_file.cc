@@ -86,8 +86,8 @@ std::optional<wire::Keyring> keys_of_lines(std::string_view text) {
 }  // namespace
 
 Result<wire::Keyring> parse_keyring(std::string_view text) {
-    auto json = parse_edited_json(
-        text, {.bytes_max = file_bytes_max, .depth_max = 2, .values_max = 100}, Quoting::Hidden);
+    auto json =
+        parse_edited_json(text, {.bytes_max = file_bytes_max, .depth_max = 2, .values_max = 100});
     if (!json) {
         // One key alone is what scrimplb keygen prints.
         if (auto keys = keys_of_lines(text)) return *std::move(keys);

@@ -95,7 +95,9 @@ TEST_F(KeyringFile, with_a_fault_is_refused_without_a_word_of_it) {
     }
     EXPECT_EQ(told_of(""), ": is empty; a keyring is " + list);
     EXPECT_EQ(told_of("[\"secret\"\n\"x\"]"),
-              ": line 1, column 10: a comma is missing; a keyring is " + list);
+              ": line 2, column 1: invalid JSON: a comma or a colon is missing before this string; "
+              "a keyring is " +
+                  list);
     EXPECT_EQ(told_of("\"secret\""), ": the key is not base64");
     EXPECT_EQ(told_of("[]"), ": holds no key; make one with scrimplb keygen");
     EXPECT_EQ(told_of("[7]"), ": entry 1: must be a key in base64");

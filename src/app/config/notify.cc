@@ -3,6 +3,7 @@
 
 #include "app/config/rows.h"
 #include "base/strings.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 
@@ -11,8 +12,9 @@ void read_notify(const Setting& key, NotifyTarget& to) {
     key.into(words);
     if (!words || words->empty()) return;
     const std::string& first = words->front();
-    const std::size_t scheme_end = first.find("://");
-    if (scheme_end == std::string::npos) {
+    std::string_view rest = first;
+    const auto scheme = take_scheme(rest);
+    if (!scheme) {
         if (first.find('.') < first.find('/') && first.find('/') != std::string::npos &&
             !first.starts_with('.')) {
             key.refuse("looks like a URL without its scheme; begin it with https://");
@@ -21,13 +23,12 @@ void read_notify(const Setting& key, NotifyTarget& to) {
         return;
     }
     // The value is not quoted, since the URL of a webhook is a secret.
-    const std::string scheme = lower(first.substr(0, scheme_end));
     const bool is_known =
         scheme == "http" || scheme == "https" || scheme == "ntfy+http" || scheme == "ntfy+https";
     if (!is_known || words->size() > 1) {
         key.refuse("must be one URL that begins with https:// or http://, or a command");
     }
-    to.url = scheme + first.substr(scheme_end);
+    to.url = *scheme + "://" + std::string(rest);
 }
 
 namespace {

@@ -13,6 +13,7 @@
 #include "providers/providers.h"
 #include "runtime/host/idn.h"
 #include "seed/setting_rows.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -139,8 +140,9 @@ Result<AddressResolver> resolver_of_address(const std::string& text) {
         }
         return AddressResolver{"static", {{"address", address->ip_text()}}};
     }
-    if (const std::size_t scheme_end = text.find("://"); scheme_end != std::string::npos) {
-        const Json config = {{"url", lower(text.substr(0, scheme_end)) + text.substr(scheme_end)}};
+    std::string_view rest = text;
+    if (const auto scheme = take_scheme(rest)) {
+        const Json config = {{"url", *scheme + "://" + std::string(rest)}};
         const auto settings = seed::Settings::read(config, seed::http_resolver_rows);
         if (!settings) return fail("the " + settings.error().message);
         return AddressResolver{"http", config};

@@ -206,7 +206,7 @@ TEST_F(Live, names_a_bad_file_once_and_keeps_its_last_good_version) {
     put("apps.d/a.json", "{");
     const std::string log = log_of([&] { reload(); });
     EXPECT_EQ(names(), (Names{"a", "main"}));
-    EXPECT_NE(log.find("a.json: line 1, column 1: "), std::string::npos) << log;
+    EXPECT_NE(log.find("a.json: line 1, column 2: "), std::string::npos) << log;
     EXPECT_NE(log.find("; its previous version stays in force\n"), std::string::npos) << log;
     EXPECT_EQ(log_of([&] { reload(); }).find("a.json"), std::string::npos);
     ASSERT_EQ(live_->problems().size(), 1U);

@@ -13,6 +13,7 @@
 #include "seed/settings.h"
 #include "text/duration.h"
 #include "text/json_writer.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -38,7 +39,7 @@ Json read_provider_settings(Fields& fields, std::string_view key, seed::SettingR
         kept[name] = value;
         if (!value.is_string()) continue;
         const auto& text = value.get_ref<const std::string&>();
-        if (text.find("://") != std::string::npos) continue;  // It may hold a signature.
+        if (has_scheme(text)) continue;  // It may hold a signature.
         std::string doubt = doubt_about(text);
         if (doubt.empty()) doubt = doubt_about_port(text, seed::port_default);
         if (!doubt.empty()) fields.warn(std::string(key) + "." + name, doubt);

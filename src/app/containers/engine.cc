@@ -19,6 +19,7 @@
 #include "text/formats/yaml.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -33,10 +34,9 @@ constexpr int api_minor_max = 44;
 
 Result<runtime::UnixStream> open_socket(std::string_view socket) {
     const Instant until = runtime::now() + engine_answer_longest;
-    if (skip(socket, "tcp://") || skip(socket, "http://")) return connect_to_engine(socket, until);
-    skip(socket, "unix://");
-    if (socket.find("://") != std::string_view::npos)
-        return fail("only unix:// and tcp:// are supported");
+    const std::string scheme = take_scheme(socket).value_or("unix");
+    if (scheme == "tcp" || scheme == "http") return connect_to_engine(socket, until);
+    if (scheme != "unix") return fail("only unix:// and tcp:// are supported");
     int error = 0;
     auto stream = runtime::UnixStream::connect(std::string(socket), until, &error);
     if (error != 0) return fail(std::generic_category().message(error));
@@ -98,8 +98,7 @@ Result<ContainerEngine> ContainerEngine::connect(const std::string& socket) {
     const int minor = skip(theirs, "1.") ? ascii::parse_integer<int>(theirs).value_or(api_minor_max)
                                          : api_minor_max;
     const std::string version = "/v1." + std::to_string(std::min(minor, api_minor_max));
-    const std::string filter =
-        runtime::percent_encoded(R"({"type":["container","network","service"]})");
+    const std::string filter = percent_encoded(R"({"type":["container","network","service"]})");
     return Exchange::begin(socket, version + "/events?filters=" + filter)
         .and_then([&](std::unique_ptr<Exchange> events) {
             return events->must_succeed().map(
@@ -135,7 +134,7 @@ Result<std::set<std::string>> ContainerEngine::ids() const {
 Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
                                       std::vector<plan::Container>& known) const {
     for (const std::string& id : ids) {
-        const Result<Json> answer = get("/containers/" + runtime::percent_encoded(id) + "/json");
+        const Result<Json> answer = get("/containers/" + percent_encoded(id) + "/json");
         if (!answer) return tl::unexpected(answer.error());
         std::erase_if(known, [&id](const plan::Container& each) { return each.id == id; });
         if (answer->is_null()) continue;
@@ -145,8 +144,7 @@ Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
             yaml->second = json_text(parse_yaml(yaml->second).value_or(Json()));
         if (container.proxy.kind != plan::ProxyKind::None) add_copied_files(container);
         if (container.swarm_service.empty()) continue;
-        const Result<Json> swarm =
-            get("/services/" + runtime::percent_encoded(container.swarm_service));
+        const Result<Json> swarm = get("/services/" + percent_encoded(container.swarm_service));
         if (swarm && swarm->is_null()) {
             known.pop_back();
             continue;
@@ -164,8 +162,7 @@ Result<void> ContainerEngine::inspect(const std::set<std::string>& ids,
 
 void ContainerEngine::add_copied_files(plan::Container& container) const {
     constexpr int deleted = 2;
-    const Result<Json> changes =
-        get("/containers/" + runtime::percent_encoded(container.id) + "/changes");
+    const Result<Json> changes = get("/containers/" + percent_encoded(container.id) + "/changes");
     if (!changes) {
         // The engine may have copied the main configuration file, so assume that it has.
         for (const char* const path : {"/etc/traefik/traefik.yml", "/etc/nginx/nginx.conf"})

@@ -12,11 +12,11 @@
 #include "plan/containers/definitions.h"
 #include "plan/containers/file_routers.h"
 #include "plan/containers/sites.h"
-#include "plan/hints/words.h"
 #include "service/application/access_control.h"
 #include "service/application/application.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/shell.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -160,7 +160,7 @@ void add_unknowns(MovePreview& preview, const MovePlan& move, const std::string&
              "as listed, run:");
     preview.text +=
         fmt::format("{:<14}sudo scrimplb containers {}{} --confirm {}\n", "", move.host.role(),
-                    config_file.empty() ? "" : " --config-file " + plan::shell_quoted(config_file),
+                    config_file.empty() ? "" : " --config-file " + shell_quoted(config_file),
                     fmt::join(names, " "));
 }
 

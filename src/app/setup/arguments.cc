@@ -13,9 +13,11 @@
 #include "app/setup/site_change.h"
 #include "base/lines.h"
 #include "base/quoting.h"
+#include "plan/input/unknown_words.h"
 #include "plan/sites/path_inheritance.h"
 #include "runtime/host/files.h"
 #include "runtime/host/idn.h"
+#include "text/canonical.h"
 #include "text/edited_text.h"
 #include "text/text_format.h"
 
@@ -61,9 +63,7 @@ Result<Json> file_value_of(const KeySpec& key, const std::vector<std::string>& v
     }
     const std::string_view first = trimmed(values.front());
     const bool is_json = first.starts_with('{') || (first.starts_with('[') && first.ends_with(']'));
-    if (values.size() == 1 && is_json) {
-        return parse_edited_json(first, {}, Quoting::Hidden);
-    }
+    if (values.size() == 1 && is_json) return parse_edited_json(first);
     const bool is_object = key.type.kind == ValueKind::Object;
     Json pairs;
     for (const std::string& value : values) {
@@ -150,8 +150,27 @@ Result<service::Site> read_site(const std::string& typed) {
     return service::parse_site(typed, runtime::domain_in_punycode);
 }
 
+Result<void> check_not_switch(const KeySpec& key, const std::string& word) {
+    // Values of the other kinds are checked exactly, and these three keys can be turned off.
+    using enum ValueKind;
+    const ValueKind kind = key.type.kind;
+    const bool takes_any_word = (kind == Text || kind == Path || kind == Url || kind == Command ||
+                                 key.name == service::option_key::forward_auth) &&
+                                key.name != service::option_key::auth_check &&
+                                key.name != "runtime-socket" && key.name != "admin-socket";
+    const std::string small = lower(word);
+    const bool is_switch =
+        canonical::flag(small) || small == "none" || small == "disable" || small == "disabled";
+    if (!takes_any_word || !is_switch) return {};
+    return fail(in_quotes(word) +
+                " is not a valid value, because this option is not a switch. To turn it off, omit "
+                "it or use `scrimplb unset`");
+}
+
 Result<Json> read_value(const KeySpec& key, const std::vector<std::string>& words,
                         const std::string& domain) {
+    if (const Result<void> checked = check_not_switch(key, words.front()); !checked)
+        return tl::unexpected(checked.error());
     const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
     const auto values = may_be_secret ? with_secrets_read(key, words, domain) : words;
     if (!values) return tl::unexpected(values.error());
@@ -164,15 +183,23 @@ Result<KeySpec> find_site_option(const std::string& typed) {
     std::string name = lower(trimmed(typed));
     std::ranges::replace(name, '_', '-');
     if (name == "port") name = plan::file_key::application_port;
+    std::vector<std::string_view> names;
     for (const KeySpec& key : application_keys()) {
         if (key.name == name) return key;
+        names.push_back(key.name);
     }
-    return fail(in_quotes(typed) + " is not an option of a site; `scrimplb set SITE` lists them");
+    return fail(in_quotes(typed) + " is not an option of a site." +
+                plan::advice_for_option(name, names) + " `scrimplb set SITE` lists the options");
 }
 
 Result<plan::ServeRequest> read_serve_request(const std::string& site, const std::string& target,
                                               const OptionFlags& flags) {
     namespace key = service::option_key;
+    // Other tools have these words after `serve`, and each would be a valid host name.
+    for (const char* const word : {"http", "https", "tcp", "udp", "add", "create", "new"}) {
+        if (lower(site) == word)
+            return fail(in_quotes(site) + " is not a domain; see `scrimplb help serve`");
+    }
     Result<service::Site> parsed = read_site(site);
     if (!parsed) return tl::unexpected(parsed.error());
     const bool has_target_flag = std::ranges::any_of(flags, [](const auto& flag) {

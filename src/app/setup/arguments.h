@@ -20,6 +20,9 @@ using OptionFlags = std::map<std::string, std::vector<std::string>>;
 
 [[nodiscard]] Result<service::Site> read_site(const std::string& typed);
 
+/// Rejects a word such as "off" if it would become a domain, a user, a file or a command.
+[[nodiscard]] Result<void> check_not_switch(const KeySpec& key, const std::string& word);
+
 /// The value of a key, as a file stores it. A word may be JSON, or NAME=VALUE for an object. A
 /// secret is read from a file if it is "file:PATH". For a user of basic-auth without a hash, the
 /// password is requested, and hashed for `domain`.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "text/url.h"
+
 namespace scrimp::app {
 
 std::string timeout_text(const CommandOptions& command) {
@@ -36,7 +38,7 @@ Result<std::vector<admin::SiteReport>> ask_balancers(const NodeClient& node,
                                                      const std::string& domain, std::uint16_t port,
                                                      std::uint16_t probe, bool retries) {
     const auto view = node.view<admin::SiteView>(
-        "/v1/site?domain=" + runtime::percent_encoded(domain) + "&port=" + std::to_string(port) +
+        "/v1/site?domain=" + percent_encoded(domain) + "&port=" + std::to_string(port) +
         "&probe=" + std::to_string(probe) + (retries ? "&retry=true" : ""));
     // Without a balancer's probe, a response from another backend could hide that this one is
     // blocked.

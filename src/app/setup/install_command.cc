@@ -6,6 +6,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -21,10 +22,8 @@ constexpr std::string_view release_url_characters =
 std::optional<std::string> install_command_for(std::string_view release_url) {
     std::string_view url = trimmed(release_url);
     while (url.ends_with('/')) url.remove_suffix(1);
-    std::string_view rest = url;
-    if (!skip(rest, "https://") && !skip(rest, "http://")) return std::nullopt;
-    const std::string_view host = take_until(rest, '/');
-    if (host.empty() || host.find('@') != std::string_view::npos ||
+    const auto parts = split_url(url);
+    if (!parts || !parts->is_web() || parts->has_user ||
         url.find_first_not_of(release_url_characters) != std::string_view::npos) {
         return std::nullopt;
     }

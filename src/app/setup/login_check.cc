@@ -12,6 +12,7 @@
 #include "base/strings.h"
 #include "plan/sites/review.h"
 #include "service/routing/login_watch.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 
@@ -24,7 +25,7 @@ Result<void> check_login(const service::Application& application, const std::str
         std::string query;
         for (const auto& [key, value] : service::login_question(site)) {
             query.append(query.empty() ? "?" : "&").append(key).append("=");
-            query.append(runtime::percent_encoded(value));
+            query.append(percent_encoded(value));
         }
         const auto answer = node.view<service::LoginAnswer>("/v1/login" + query);
         if (!answer || !answer->is_answered) break;

@@ -93,8 +93,9 @@ Result<Json> public_dns_of_url(const std::string& typed) {
         dns.update({{"provider", "lexicon"}, {"provider-config", {{"name", provider}}}});
     }
     if (!names.empty()) dns["names"] = list_of_parts(trimmed(names, "/"));
-    const Json settings = settings_of_query(query);
-    for (const auto& [key, value] : settings.items()) {
+    const Result<Json> settings = settings_of_query(query);
+    if (!settings) return fail("--public-dns: " + settings.error().message);
+    for (const auto& [key, value] : settings->items()) {
         if (key == "address") {
             dns[key] = list_of_parts(value.get<std::string>());
         } else if (key == "ttl") {

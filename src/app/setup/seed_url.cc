@@ -10,6 +10,7 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "seed/document.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -37,27 +38,28 @@ Result<Json> s3_entry(const std::string& bucket, Json settings) {
 
 }  // namespace
 
-Json settings_of_query(std::string_view query) {
+Result<Json> settings_of_query(std::string_view query) {
     Json settings = Json::object();
     while (!query.empty()) {
         std::string_view pair = take_until(query, '&');
         const std::string key = lower(take_until(pair, '='));
-        settings[key] = pair;
+        if (!settings.emplace(key, pair).second) return fail(in_quotes(key) + " is given twice");
     }
     return settings;
 }
 
 Result<Json> provider_of_url(const std::string& typed, bool is_balancer) {
     const std::string_view url = trimmed(typed);
-    const std::size_t mark = url.find("://");
-    const std::string scheme = mark == std::string_view::npos ? "" : lower(url.substr(0, mark));
+    std::string_view query = url;
+    const std::string scheme = take_scheme(query).value_or("");
     if (scheme == "http" || scheme == "https") {
         return provider_entry(
             "http", is_balancer ? Json{{"url", url}, {"publish", true}} : Json{{"url", url}});
     }
-    std::string_view query = url.substr(scheme.empty() ? 0 : mark + 3);
     std::string_view path = take_until(query, '?');
-    Json settings = settings_of_query(query);
+    const Result<Json> given = settings_of_query(query);
+    if (!given) return fail("--seeds: " + given.error().message);
+    Json settings = *given;
     if (path.starts_with('/') && (scheme.empty() || scheme == "file")) {
         settings["path"] = path;
         return provider_entry("file", std::move(settings));

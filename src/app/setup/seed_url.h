@@ -10,7 +10,7 @@
 namespace scrimp::app {
 
 /// KEY=VALUE&… as an object of texts.
-[[nodiscard]] Json settings_of_query(std::string_view query);
+[[nodiscard]] Result<Json> settings_of_query(std::string_view query);
 
 /// An entry of `providers` for s3://BUCKET[/KEY], https://…, etcd://HOST:PORT[/KEY],
 /// etcd+https://…, a path, a DNS name or an address. But for a web server, `?KEY=VALUE&…` adds keys

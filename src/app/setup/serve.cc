@@ -75,7 +75,7 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     const proxy::RenderOptions& web = node.config.load_balancer_config.render;
     if (const auto apart =
             plan::check_not_proxy(request.target, request.more_targets, machine->facts.network,
-                                  {web.http_port, web.https_port, request.listen_port});
+                                  {web.http_port, web.https_port}, request.listen_port);
         !apart)
         return tl::unexpected(apart.error());
     const auto* const target =

@@ -79,7 +79,7 @@ Result<int> set_options(const plan::SetRequest& request, const LocalNode& node,
     const proxy::RenderOptions& web = node.config.load_balancer_config.render;
     if (const auto apart = plan::check_not_proxy(
             request.target, request.more_targets, machine->facts.network,
-            {web.http_port, web.https_port, plan->selection.instances[0]->application.listen_port});
+            {web.http_port, web.https_port}, plan->selection.instances[0]->application.listen_port);
         !apart)
         return tl::unexpected(apart.error());
     const auto changes = prepare_changes(*plan, *machine);

@@ -10,10 +10,12 @@
 #include "app/config/keys.h"
 #include "app/config/layout.h"
 #include "app/config/sections.h"
+#include "app/setup/arguments.h"
 #include "app/setup/balancer_queries.h"
 #include "app/setup/managed_file.h"
 #include "app/setup/systemctl.h"
 #include "base/quoting.h"
+#include "plan/input/unknown_words.h"
 #include "plan/sites/list_edit.h"
 #include "problems/catalogue.h"
 #include "problems/proxy_kinds.h"
@@ -264,13 +266,18 @@ std::vector<NodeSetting> all_settings() {
 Result<NodeSetting> find_setting(const std::string& typed) {
     std::string name = lower(trimmed(typed));
     std::ranges::replace(name, '_', '-');
+    std::vector<std::string_view> names;
     for (NodeSetting& each : all_settings()) {
+        names.push_back(each.spec.name);
         std::string whole;
         for (const std::string& key : each.path) whole.append(".").append(key);
         if (whole.ends_with("." + name)) return std::move(each);
     }
-    return fail(in_quotes(typed) +
-                " is not a setting of the node. configuration.md lists the settings, and "
+    if (find_site_option(name))
+        return fail(in_quotes(typed) + " is an option of a site, so name the site first");
+    return fail(in_quotes(typed) + " is not a setting of the node." +
+                plan::advice_for_option(name, names) +
+                " configuration.md lists the settings, and "
                 "`scrimplb set SITE` lists the options of a site");
 }
 

@@ -10,6 +10,7 @@
 #include "service/application/metadata.h"
 #include "service/routing/changed_applications.h"
 #include "text/text_format.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 
@@ -88,7 +89,7 @@ Result<void> check_loaded(std::span<const SiteChange> changes, const NodeClient&
     for (const SiteChange& change : changes) {
         for (const service::Application& each : changed_applications(change)) {
             const auto site = node.view<admin::SiteView>(
-                "/v1/site?domain=" + runtime::percent_encoded(each.domains.front().text()));
+                "/v1/site?domain=" + percent_encoded(each.domains.front().text()));
             const std::string digest = service::digest_of_application(each).text();
             if (!site || std::ranges::count(site->configured, digest) == 0)
                 return tl::unexpected(reloaded.error());

@@ -19,6 +19,7 @@
 #include "runtime/host/scoped_user.h"
 #include "service/application/metadata.h"
 #include "text/text_format.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -42,7 +43,7 @@ Result<void> check_listen_port(const service::Application& application, const Co
 Result<void> check_in_service(const service::Application& application, const SiteChange& change,
                               const NodeClient& node) {
     const auto site = node.view<admin::SiteView>(
-        "/v1/site?domain=" + runtime::percent_encoded(application.domains.front().text()));
+        "/v1/site?domain=" + percent_encoded(application.domains.front().text()));
     if (!site) return tl::unexpected(site.error());
     const std::string& name = application.name.text();
     if (std::ranges::count(site->maintenance, lower(name)) > 0) {

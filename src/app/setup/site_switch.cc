@@ -16,6 +16,7 @@
 #include "runtime/host/socket_table.h"
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -75,7 +76,7 @@ Result<plan::ConnectionsReports> ask_for_connections(const NodeClient& node,
                                                      const plan::ConnectionsRequest& request) {
     return node.view<plan::ConnectionsReports>(
         fmt::format("/v1/connections?application={}&to={}&probe={}", request.application,
-                    runtime::percent_encoded(fmt::format("{}", fmt::join(request.endpoints, ","))),
+                    percent_encoded(fmt::format("{}", fmt::join(request.endpoints, ","))),
                     request.probe == 0 ? "" : std::to_string(request.probe)));
 }
 

@@ -4,6 +4,7 @@
 #include "helpers/records/records.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
+#include "text/url.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -42,7 +43,7 @@ class Cloudflare final : public RecordStore {
             }
             id = string_at(listed.front(), "id");
         }
-        path_ = "/" + percent_encode(id) + "/dns_records";
+        path_ = "/" + percent_encoded(id) + "/dns_records";
         return {};
     }
 

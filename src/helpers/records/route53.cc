@@ -7,6 +7,7 @@
 #include "base/strings.h"
 #include "helpers/records/records.h"
 #include "helpers/s3_answer.h"
+#include "text/url.h"
 
 namespace scrimp::helpers {
 namespace {
@@ -65,7 +66,7 @@ class Route53 final : public RecordStore {
             id = *found;
         }
         // It may begin with "/hostedzone/".
-        path_ = "/hostedzone/" + percent_encode(id.substr(id.rfind('/') + 1)) + "/rrset";
+        path_ = "/hostedzone/" + percent_encoded(id.substr(id.rfind('/') + 1)) + "/rrset";
         return {};
     }
 
@@ -124,7 +125,7 @@ class Route53 final : public RecordStore {
 
     /// A role may lack the right for this.
     std::optional<bool> is_served(const std::string& change) override {
-        const auto leaves = list("/change/" + percent_encode(change), "GetChangeResponse/");
+        const auto leaves = list("/change/" + percent_encoded(change), "GetChangeResponse/");
         if (!leaves) return std::nullopt;
         return find_text(*leaves, "ChangeInfo/Status") == "INSYNC";
     }

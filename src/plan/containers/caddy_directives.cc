@@ -7,6 +7,7 @@
 #include "base/endpoint.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "text/url.h"
 
 namespace scrimp::plan {
 namespace {
@@ -94,8 +95,7 @@ bool take_upstream_address(std::string_view address, const Container& container,
         }
         return true;
     }
-    if (address.find("://") != std::string_view::npos) set_scheme(take_until(address, ':'));
-    skip(address, "//");
+    if (const auto scheme = take_scheme(address)) set_scheme(*scheme);
     const std::string_view host = take_until(address, ':');
     site.port.number = address.empty() && site.protocol == "https" ? "443" : address;
     return (!host.empty() && is_any_of(host, {container.name, container.service})) ||

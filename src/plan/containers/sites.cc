@@ -30,7 +30,7 @@ Result<void> add_own_label(ContainerSite& site, const std::string& label,
         if (!site.keys[key].is_object()) site.keys[key] = Json::object();
         site.keys[key][std::string(member)] = value.empty() ? Json() : Json(value);
     } else if (value.starts_with('{') || (value.starts_with('[') && value.ends_with(']'))) {
-        const Result<Json> parsed = parse_edited_json(value, {}, Quoting::Hidden);
+        const Result<Json> parsed = parse_edited_json(value);
         if (!parsed) return fail(std::string(own_prefix) + label + ": " + parsed.error().message);
         site.keys[key] = *parsed;
     } else {

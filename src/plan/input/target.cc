@@ -11,6 +11,7 @@
 #include "base/strings.h"
 #include "service/input/site.h"
 #include "text/canonical.h"
+#include "text/url.h"
 
 namespace scrimp::plan {
 namespace {
@@ -19,8 +20,7 @@ using service::Protocol;
 
 std::optional<Target> parse_path_target(std::string_view typed, const FileSystem& files) {
     const bool is_marked = skip(typed, "unix:") || skip(typed, "unix/");
-    if (typed.empty() || (!is_marked && typed.find("://") != std::string_view::npos))
-        return std::nullopt;
+    if (typed.empty() || (!is_marked && has_scheme(typed))) return std::nullopt;
     while (typed.starts_with("//")) typed.remove_prefix(1);
     const std::string path = files.absolute(typed);
     const FileKind kind = parse_port(typed) && !is_marked ? FileKind::Other : files.kind_of(path);
@@ -33,11 +33,10 @@ std::optional<Target> parse_path_target(std::string_view typed, const FileSystem
 
 /// Takes "SCHEME://" from the start of the text, or Docker's "/tcp" or "/udp" from its end.
 Result<void> take_protocol(std::string_view& text, PortTarget& target) {
-    if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
-        const Result<Protocol> protocol = service::parse_protocol(text.substr(0, end));
+    if (const auto scheme = take_scheme(text)) {
+        const Result<Protocol> protocol = service::parse_protocol(*scheme);
         if (!protocol) return tl::unexpected(protocol.error());
         target.protocol = *protocol;
-        text.remove_prefix(end + 3);
     }
     const std::size_t slash = text.find('/');
     if (slash == std::string_view::npos) return {};

@@ -6,11 +6,11 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
-#include "plan/hints/words.h"
 #include "plan/sites/selection.h"
 #include "plan/sites/shared_options.h"
 #include "service/routing/places.h"
 #include "text/json_writer.h"
+#include "text/shell.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -17,14 +17,16 @@ bool is_this_machine(const std::string& host, const NetworkFacts& network) {
 }  // namespace
 
 Result<void> check_not_proxy(const std::optional<Target>& first, std::span<const Target> more,
-                             const NetworkFacts& network,
-                             const std::vector<std::uint16_t>& proxy_ports) {
-    if (!network.is_balancer || !first || more.empty()) return {};
+                             const NetworkFacts& network, std::vector<std::uint16_t> proxy_ports,
+                             std::uint16_t site_port) {
+    if (!network.is_balancer || !first) return {};
+    if (!more.empty()) proxy_ports.push_back(site_port);
     std::vector<Target> all(more.begin(), more.end());
     all.push_back(*first);
     for (const Target& each : all) {
         const auto* const target = std::get_if<PortTarget>(&each);
-        if (target == nullptr || std::ranges::count(proxy_ports, target->port) == 0 ||
+        if (target == nullptr || target->protocol == service::Protocol::Udp ||
+            std::ranges::count(proxy_ports, target->port) == 0 ||
             !is_this_machine(target->host, network))
             continue;
         return fail(fmt::format(

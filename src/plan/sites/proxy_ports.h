@@ -11,12 +11,13 @@
 
 namespace scrimp::plan {
 
-/// Fails if one of several targets is a port of this balancer's proxy. `proxy_ports` are its HTTP
-/// and HTTPS ports, and the site's port. A single such target fails the test of the site, but among
-/// several, that test may reach only the others.
+/// Fails if a target is one of `proxy_ports`, the HTTP and HTTPS ports of this balancer's proxy.
+/// Among several targets, `site_port` is rejected too. As the only target it fails the test of the
+/// site, which explains the conflict.
 [[nodiscard]] Result<void> check_not_proxy(const std::optional<Target>& first,
                                            std::span<const Target> more,
                                            const NetworkFacts& network,
-                                           const std::vector<std::uint16_t>& proxy_ports);
+                                           std::vector<std::uint16_t> proxy_ports,
+                                           std::uint16_t site_port);
 
 }  // namespace scrimp::plan

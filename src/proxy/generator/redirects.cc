@@ -4,6 +4,7 @@
 
 #include "proxy/generator/prefix.h"
 #include "service/routing/places.h"
+#include "text/url.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -25,7 +26,7 @@ std::string_view redirect_base(const service::Options& options) {
 std::optional<std::string> exact_redirect_pattern(const service::Options& options,
                                                   std::string_view path) {
     const std::string& url = options.redirect_to;
-    const bool has_path = !url.empty() && url.find('/', url.find("://") + 3) != std::string::npos;
+    const bool has_path = !url.empty() && !split_url(url).value_or(UrlParts()).path.empty();
     const bool strips_path = options.strip_prefix == true && options.folder_prefix.empty();
     if (!has_path || (path != "/" && !strips_path && !names_file(url))) return std::nullopt;
     return fmt::format("^{}/?([?].*|)$", path_pattern(service::without_slash(path)));

@@ -17,6 +17,7 @@
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/variables.h"
 #include "service/routing/site_caches.h"
+#include "text/url.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -140,9 +141,7 @@ class NginxTrafficReader final : public TrafficReader {
         if (scale == 0) return;
         if (scale > 1) traffic.note_sample(now);
         std::string_view site = take_value(text, "|");
-        if (const std::size_t scheme = site.find("://"); scheme != std::string_view::npos) {
-            site.remove_prefix(scheme + 3);
-        }
+        take_scheme(site);
         const std::string_view status = take_value(text, "|");
         std::string_view endpoints = take_value(text, "|");
         std::string_view statuses = take_value(text, "|");

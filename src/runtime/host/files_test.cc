@@ -49,9 +49,11 @@ TEST_F(Files, of_people_are_read_in_any_encoding) {
                            "a\r\n"));
     EXPECT_EQ(read_edited_file(path("a"), 10), "a\n");
     EXPECT_EQ(read_edited_file(path("none"), 10), std::nullopt);
-    ASSERT_TRUE(write_file(path("a"), "\x1f\x8b"));
-    EXPECT_EQ(read_edited_file(path("a"), 10).error().message,
-              path("a") + " is compressed with gzip; unpack it with gunzip");
+    ASSERT_TRUE(write_file(path("a"), std::string("\x1f\x8b\x08\0", 4)));
+    EXPECT_EQ(
+        read_edited_file(path("a"), 10).error().message,
+        path("a") +
+            " has a zero byte in line 1, so it is not a text file; save it as plain text in UTF-8");
 
     const auto secret = [this](std::string_view text) {
         EXPECT_TRUE(replace_private_file(path("key"), text));

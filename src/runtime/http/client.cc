@@ -268,20 +268,4 @@ Result<AdminAnswer> ask_admin(const std::string& socket, std::string_view method
     return answer;
 }
 
-std::string percent_encoded(std::string_view text) {
-    constexpr std::string_view digits = "0123456789ABCDEF";
-    std::string encoded;
-    for (const char letter : text) {
-        const auto byte = static_cast<unsigned char>(letter);
-        if (ascii::is_alphanumeric_or("-._", letter)) {
-            encoded += letter;
-        } else {
-            encoded += '%';
-            encoded += digits[byte >> 4];
-            encoded += digits[byte & 0x0f];
-        }
-    }
-    return encoded;
-}
-
 }  // namespace scrimp::runtime

@@ -93,7 +93,4 @@ inline constexpr std::size_t admin_answer_bytes_max = std::size_t{64} * 1024 * 1
                                             const std::string& target, const std::string& body,
                                             const std::function<void(std::string_view)>& line);
 
-/// Encodes a text for use in a query.
-[[nodiscard]] std::string percent_encoded(std::string_view text);
-
 }  // namespace scrimp::runtime

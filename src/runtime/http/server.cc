@@ -24,8 +24,10 @@
 #include <boost/beast/http/string_body.hpp>
 
 #include "base/ascii.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "runtime/loop/socket_address.h"
+#include "text/url.h"
 
 namespace scrimp::runtime {
 namespace {
@@ -33,39 +35,14 @@ namespace {
 namespace http = boost::beast::http;
 using boost::system::error_code;
 
-/// Decodes percent-encoding, and in a query '+' as a space. Empty if the text is malformed.
-std::optional<std::string> decoded(std::string_view text, bool plus_is_space) {
-    std::string plain;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        if (text[i] != '%') {
-            plain += plus_is_space && text[i] == '+' ? ' ' : text[i];
-            continue;
-        }
-        const std::string_view digits = text.substr(i + 1, 2);
-        const auto byte = ascii::parse_integer<unsigned>(digits, 16);
-        if (!byte || digits.size() != 2) return std::nullopt;
-        plain += static_cast<char>(*byte);
-        i += 2;
-    }
-    return plain;
-}
-
 /// Splits a target such as "/v1/routes?format=text" into path and query. The error is a sentence.
 Result<void> take_target(std::string_view target, admin::Request& request) {
-    const std::string_view path = target.substr(0, target.find('?'));
-    auto plain = decoded(path, false);
-    if (!plain || !plain->starts_with('/')) return fail("the path of the request is malformed");
-    request.path = *std::move(plain);
-    std::string_view query = path.size() == target.size() ? "" : target.substr(path.size() + 1);
-    while (!query.empty()) {
-        const std::string_view pair = query.substr(0, query.find('&'));
-        query.remove_prefix(std::min(pair.size() + 1, query.size()));
-        const std::size_t equals = std::min(pair.find('='), pair.size());
-        auto name = decoded(pair.substr(0, equals), true);
-        auto value = decoded(pair.substr(std::min(equals + 1, pair.size())), true);
-        if (!name || !value) return fail("the query of the request is malformed");
-        request.query.emplace(*std::move(name), *std::move(value));
-    }
+    auto path = percent_decoded(take_until(target, '?'));
+    if (!path || !path->starts_with('/')) return fail("the path of the request is malformed");
+    request.path = *std::move(path);
+    const auto query = parse_query(target);
+    if (!query) return fail("the query of the request is malformed");
+    request.query.insert(query->begin(), query->end());
     return {};
 }
 

@@ -9,6 +9,7 @@
 #include "base/ascii.h"
 #include "base/bytes.h"
 #include "base/lines.h"
+#include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/application.h"
 #include "text/canonical.h"
@@ -17,6 +18,7 @@
 #include "text/json.h"
 #include "text/json_writer.h"
 #include "text/key_spec.h"
+#include "text/url.h"
 
 namespace scrimp::service {
 namespace {
@@ -270,7 +272,7 @@ Result<std::string> parse_site_url(std::string_view text) {
     if (text.starts_with('/') || text.find('?') != std::string_view::npos) {
         return fail("'" + printable(text, 80) + "' must be a site's URL without a query");
     }
-    text.remove_prefix(text.find("://") + 3);
+    take_scheme(text);
     const std::string_view host = take_until(text, '/');
     while (url->ends_with('/')) url->pop_back();
     if (text.ends_with('/') && !trimmed(text, "/").empty()) url->push_back('/');
@@ -605,10 +607,8 @@ Result<Json> spell_path(const Json& typed) {
     if (!spelled || !spelled->is_string()) return spelled;
     std::string path = spelled->get<std::string>();
     if (path.empty()) return spelled;
-    if (const std::size_t scheme = path.find("://"); scheme != std::string::npos) {
-        const std::size_t begin = std::min(path.find('/', scheme + 3), path.size());
-        return fail("'" + path + "' is a URL; write " +
-                    (begin == path.size() ? "/" : path.substr(begin)) +
+    if (const auto url = split_url(path)) {
+        return fail("'" + path + "' is a URL; write " + (url->path.empty() ? "/" : url->path) +
                     " here, and the domain in 'domains'");
     }
     if (path.ends_with("/*")) path.pop_back();
@@ -710,7 +710,9 @@ Result<Json> spell_site_url(const Json& typed) {
     Result<Json> spelled = canonical::text(typed);
     if (!spelled || !spelled->is_string()) return spelled;
     const std::string url = spelled->get<std::string>();
-    return url.find("://") == std::string::npos && !url.starts_with('/') ? "https://" + url : url;
+    if (canonical::flag(url))
+        return fail(in_quotes(url) + " is not a domain or a URL; remove the option to turn it off");
+    return has_scheme(url) || url.starts_with('/') ? url : "https://" + url;
 }
 
 std::vector<KeySpec> forward_auth_keys() {
@@ -904,9 +906,8 @@ Result<std::string> parse_redirect_target(std::string_view text) {
 
 Result<Origin> parse_origin(std::string_view text) {
     if (text == "*") return Origin{"*"};
-    const std::size_t mark = text.find("://");
-    const std::string_view scheme = text.substr(0, mark);
-    std::string_view host = text.substr(mark == std::string_view::npos ? text.size() : mark + 3);
+    std::string_view host = text;
+    const std::string scheme = take_scheme(host).value_or("");
     if (host.ends_with('/')) host.remove_suffix(1);
     if (scheme.empty() || host.empty() || text.size() > path_chars_max ||
         !consists_of(scheme, alphanumeric, "-") || !consists_of(host, alphanumeric, "._:-")) {
@@ -914,7 +915,7 @@ Result<Origin> parse_origin(std::string_view text) {
                     " is not an origin: write '*', or a scheme and a host without a path, as in "
                     "https://app.example");
     }
-    return Origin{lower(scheme) + "://" + lower(host)};
+    return Origin{scheme + "://" + lower(host)};
 }
 
 Result<std::string> parse_cookie_name(std::string_view text) {

@@ -5,8 +5,11 @@
 #include <utility>
 
 #include "base/endpoint.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "service/application/application.h"
+#include "text/edited_text.h"
+#include "text/url.h"
 
 namespace scrimp::service {
 namespace {
@@ -23,13 +26,11 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
     if (typed.find(' ') != std::string_view::npos) {
         return fail(quoted + "has a space in it; write each domain as a separate string");
     }
+    const std::string scheme = take_scheme(typed).value_or("https");
+    if (scheme != "https" && scheme != "http")
+        return fail(quoted + "is not a site's address; write " + lower(typed));
+    skip(typed, "//");
     std::string host = lower(typed);
-    for (const std::string_view scheme : {"https://", "http://", "//"}) {
-        if (host.starts_with(scheme)) host.erase(0, scheme.size());
-    }
-    if (const std::size_t scheme = host.find("://"); scheme != std::string::npos) {
-        return fail(quoted + "is not a site's address; write " + host.substr(scheme + 3));
-    }
     if (host.ends_with("/*")) host.resize(host.size() - 2);
     const std::size_t end = std::min(host.find_first_of("/?#"), host.size());
     if (host.size() > end + 1) {
@@ -54,13 +55,17 @@ Result<std::string> host_of(std::string_view typed, std::optional<std::uint16_t>
 }  // namespace
 
 std::string_view unwrapped(std::string_view typed) {
-    constexpr std::array<std::pair<std::string_view, std::string_view>, 6> wrappings = {{
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 10> wrappings = {{
         {"Host(`", "`)"},
         {"<", ">"},
         {"`", "`"},
         {"\"", "\""},
         {"'", "'"},
         {"(", ")"},
+        {"“", "”"},
+        {"‘", "’"},
+        {"„", "“"},
+        {"«", "»"},
     }};
     // "[shop.example](https://shop.example)" of Markdown.
     if (typed.starts_with('[')) typed.remove_prefix(std::min(typed.find("](") + 1, typed.size()));
@@ -86,6 +91,13 @@ Result<std::string> parse_domain(std::string_view typed, const ToPunycode& to_pu
         return fail(quoted + "is ambiguous; write " + host->substr(1) + ", *" + *host + " or both");
     }
     if (std::ranges::all_of(*host, [](unsigned char c) { return c < 0x80; })) return host;
+    // Punycode can encode punctuation, so a stray mark would silently become another domain.
+    for (std::string_view rest = *host; !rest.empty(); rest.remove_prefix(1)) {
+        const bool is_general_punctuation =  // U+2010 to U+203F.
+            rest >= "\u2010" && rest < "\u2040";
+        if (is_general_punctuation || starts_with_curly_quote(rest))
+            return fail(quoted + "contains a typographic quote or other punctuation; remove it");
+    }
     const std::string wildcard = host->starts_with("*.") ? "*." : "";
     const auto converted = to_punycode(host->substr(wildcard.size()));
     if (!converted) return fail(quoted + converted.error().message);

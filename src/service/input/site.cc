@@ -11,6 +11,7 @@
 #include "base/strings.h"
 #include "service/application/option_values.h"
 #include "text/canonical.h"
+#include "text/url.h"
 
 namespace scrimp::service {
 namespace {
@@ -22,12 +23,11 @@ constexpr std::array<std::string_view, 5> scheme_names = {"", "http", "https", "
 constexpr std::size_t site_bytes_max = 512 * domains_max;
 
 Result<Scheme> take_site_scheme(std::string_view& text) {
-    const std::size_t end = text.find("://");
-    if (end == std::string_view::npos || end > text.find('/')) return Scheme::Unspecified;
-    const auto* const name = std::ranges::find(scheme_names, lower(text.substr(0, end)));
-    if (end == 0 || name == scheme_names.end())
+    const auto scheme = take_scheme(text);
+    if (!scheme) return Scheme::Unspecified;
+    const auto* const name = std::ranges::find(scheme_names, *scheme);
+    if (scheme->empty() || name == scheme_names.end())
         return fail("the scheme of a site is https, http, tcp or udp");
-    text.remove_prefix(end + 3);
     return static_cast<Scheme>(name - scheme_names.begin());
 }
 
@@ -172,11 +172,9 @@ Result<Url> parse_url(std::string_view typed, const ToPunycode& to_punycode) {
     const std::string plain = canonical::plain_text(typed);
     std::string_view rest = unwrapped(trimmed(plain));
     rest = rest.substr(0, rest.find('#'));
-    Result<Scheme> scheme = take_site_scheme(rest);
-    if (!scheme) {
-        scheme = lower(take_until(rest, ':')) == "ws" ? Scheme::Http : Scheme::Https;
-        skip(rest, "//");
-    }
+    std::string_view whole = rest;
+    const Scheme scheme =
+        take_site_scheme(rest).value_or(take_scheme(whole) == "ws" ? Scheme::Http : Scheme::Https);
     const std::string authority(rest.substr(0, rest.find_first_of("/?")));
     rest.remove_prefix(authority.size());
     if (rest.ends_with("/*")) rest.remove_suffix(1);
@@ -184,7 +182,7 @@ Result<Url> parse_url(std::string_view typed, const ToPunycode& to_punycode) {
     if (!origin && (parse_endpoint(authority) || parse_ip(authority)))
         origin = Site{.domains = {authority}};
     if (!origin) return tl::unexpected(origin.error());
-    origin->scheme = *scheme;
+    origin->scheme = scheme;
     return Url{*origin, (rest.starts_with('?') ? "/" : "") + std::string(rest)};
 }
 
