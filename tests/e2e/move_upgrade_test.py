@@ -1,18 +1,16 @@
-"""A machine that moved from other proxies with release 7391f01e serves the same sites after an
-upgrade, and needs no confirmation. The test builds that release, unless SCRIMPLB_OLD names it."""
+"""A machine that moved from other proxies with version 0.2.0 serves the same sites after an upgrade,
+and needs no confirmation. That release has written the sample for the containers of this test."""
 
 import pathlib
-import shutil
 import unittest
 
 from harness.container_case import BALANCER, ContainerCase, Host, set_up_network
 from harness.container_move import (PASSWORD, USER, WEB_PORTS, confirm, create_old_proxy, preview,
                                     status_of, wait_status, wait_watching)
-from harness.node import SCRIMPLB
-from harness.released import PROGRAMS, released_program
+from harness.process import run
+from harness.state_sample import SAMPLES
 from harness.wait import wait_until
 
-RELEASE = "7391f01e"
 STRANGER = "127.0.0.9"
 DYNAMIC_FILE = """\
 http:
@@ -96,31 +94,16 @@ class WithStoppedProxies(ContainerCase):
         self.cluster.wait_quiet()
 
     def test_every_site_has_the_same_statuses_after_the_upgrade(self) -> None:
-        old = pathlib.Path(released_program(RELEASE, (*PROGRAMS, "scrimplb-containers")))
         host = Host(type(self), "own", has_node=False)
-        folder = pathlib.Path(self.cluster.directory, "stack")
-        self.create_proxies(host, folder)
+        if not self.removes_proxies:
+            self.create_proxies(host, pathlib.Path(self.cluster.directory, "stack"))
         self.run_applications(host)
-        host.node.program = str(old)
-        self.cluster.start_balancer()
-        host.start_watcher(str(old.with_name("scrimplb-containers")))
-        self.addCleanup(lambda: host.watcher.kill())
-        self.wait_served(host)
-        if self.removes_proxies:
-            host.engine("rm", "traefik", "nginx-proxy", "caddy")
-            shutil.rmtree(folder)
-            self.wait_served(host)
-        before = self.statuses()
-
-        host.watcher.stop()
+        run("tar", "-xf", SAMPLES / "7391f01e-containers.tar.xz", "-C", host.file.parent)
         host.start_watcher()
-        self.wait_served(host)
-        self.assertEqual(self.statuses(), before, "with the new watcher and the old node")
-        host.node.stop()
-        host.node.program = SCRIMPLB
+        self.addCleanup(host.watcher.kill)
         self.cluster.start_balancer()
         self.wait_served(host)
-        self.assertEqual(self.statuses(), before, "after the upgrade")
+        before = self.statuses()
         self.assertNotRegex(preview(host).stdout, "(?m)^(closed|unknown|refused) ")
 
         self.run_applications(host, "2")

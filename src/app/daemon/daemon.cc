@@ -13,6 +13,7 @@
 #include "app/daemon/lifecycle.h"
 #include "app/daemon/running_node.h"
 #include "app/daemon/trim_schedule.h"
+#include "app/state/migration.h"
 #include "app/state/state_directory.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
@@ -102,7 +103,10 @@ int run_daemon(Config config) {
     // The parent process may ignore SIGCHLD, and we would inherit that. Then the exit status of
     // commands would be lost.
     std::signal(SIGCHLD, SIG_DFL);
-    if (const Result<void> usable = check_state_directory(config.state_dir, config.state_name());
+    if (const Result<void> usable =
+            check_state_directory(config.state_dir, config.state_name()).and_then([&config] {
+                return migrate_state(config.state_dir, config.state_name());
+            });
         !usable) {
         runtime::flush_log();
         std::fprintf(stderr, "scrimplb: %s\n", usable.error().message.c_str());

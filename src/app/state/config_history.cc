@@ -78,8 +78,8 @@ Result<std::string> read_generation_text(const std::string& directory,
                                          const Generation& generation) {
     const std::string path = text_path(directory, generation.name);
     const auto parse = [&generation](std::string_view text, std::size_t*) -> Result<std::string> {
-        // The index can have the size of the same generation with another input note. Version 0.3.0
-        // stored that size, and a crash between the two writes leaves it too.
+        // The index can have the size of the same generation with another input note, for
+        // example after a crash between the two writes.
         if (text.size() != generation.bytes && !proxy::is_intact(text, generation.name))
             return fail("it was modified after it was written");
         return std::string(text);
@@ -163,10 +163,6 @@ Result<void> ConfigHistory::load() {
     fs::create_directories(directory_, error);
     if (error) return fail("cannot make " + directory_ + ": " + error.message());
     remove_parts(directory_);
-    // Older versions let everybody read the files.
-    for (fs::directory_iterator at(directory_, error), end; at != end; at.increment(error)) {
-        runtime::restrict_file(at->path().string());
-    }
     const std::string path = directory_ + "/index.json";
     auto stored = runtime::read_stored<HistoryIndex>(
         path, index_bytes_max,

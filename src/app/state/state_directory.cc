@@ -40,21 +40,6 @@ runtime::Stored<FileInventory> read_inventory(const std::string& directory,
         [](std::string_view text, std::size_t*) { return parse_struct<FileInventory>(text); });
 }
 
-/// Returns the files that a node replaces as a whole, whether they exist or not.
-std::vector<std::string> rewritten_state_files(const std::string& directory,
-                                               const std::string& node) {
-    std::vector<std::string> paths;
-    for (const char* const name :
-         {"members.json", "maintenance.json", "offline.json", "decisions.json", "outage.json",
-          "checks.json", "alerts.json", "files.json", "lockouts.json"})
-        paths.push_back(state_file_path(directory, node, name));
-    paths.push_back(state_file_path(directory, node, "public-members"));
-    for (const char* const name :
-         {"acme.json", "acme-account.key", "tunnel.json", "node-name", "history/index.json"})
-        paths.push_back(directory + "/" + name);
-    return paths;
-}
-
 /// A failure makes the loader look for the file's version. That needs a whole parse, so the large
 /// files are recognized by their last member.
 Result<void> check_format(std::string_view text, std::size_t* /*skipped*/) {
@@ -83,6 +68,20 @@ std::vector<std::string> paths_in_folder(const std::string& directory) {
     return paths;
 }
 
+std::vector<std::string> rewritten_state_files(const std::string& directory,
+                                               const std::string& node) {
+    std::vector<std::string> paths;
+    for (const char* const name :
+         {"members.json", "maintenance.json", "offline.json", "decisions.json", "outage.json",
+          "checks.json", "alerts.json", "files.json", "lockouts.json"})
+        paths.push_back(state_file_path(directory, node, name));
+    paths.push_back(state_file_path(directory, node, "public-members"));
+    for (const char* const name :
+         {"acme.json", "acme-account.key", "tunnel.json", "node-name", "history/index.json"})
+        paths.push_back(directory + "/" + name);
+    return paths;
+}
+
 Result<void> check_state_directory(const std::string& directory, const std::string& node_name) {
     if (directory.empty()) return {};
     std::vector<std::string> paths = rewritten_state_files(directory, node_name);
@@ -95,7 +94,6 @@ Result<void> check_state_directory(const std::string& directory, const std::stri
             return fail(fmt::format("the node may not read {}, and has changed nothing. {}", path,
                                     state_access_fix(directory)));
         }
-        runtime::restrict_file(path);  // Older versions let everybody read some of them.
     }
     return {};
 }

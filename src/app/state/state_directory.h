@@ -12,6 +12,10 @@ namespace scrimp::app {
 /// Returns the sorted paths of the directory's entries, or none if it cannot be read.
 [[nodiscard]] std::vector<std::string> paths_in_folder(const std::string& directory);
 
+/// Returns the files that a node replaces as a whole, whether they exist or not.
+[[nodiscard]] std::vector<std::string> rewritten_state_files(const std::string& directory,
+                                                             const std::string& node);
+
 /// Call before the node writes anything. Fails if the node would have to replace a file that it may
 /// not read, or that a newer version has written.
 [[nodiscard]] Result<void> check_state_directory(const std::string& directory,

@@ -35,9 +35,6 @@ static void visit_fields(StructFields& json, SnapshotStamp& stamp) {
 namespace {
 
 constexpr std::uint64_t snapshot_version = 1;
-/// Far above what is written, so that no single record can make the file unreadable.
-constexpr JsonLimits snapshot_limits{
-    .bytes_max = memory_bytes_max, .depth_max = 256, .values_max = std::size_t{4} << 20};
 constexpr std::size_t member_name_bytes_max = 255;  // As in swim::Identity.
 
 bool can_be_remembered(const SnapshotMember& member) {
@@ -83,34 +80,13 @@ Json closed_to_json(const std::vector<Application>& closed) {
     return entries;
 }
 
-/// Turns what earlier versions kept of a member that is gone into records, of unknown age.
-void read_reservation(const Json& entry, const Application& application, SiteRecords& records) {
-    std::vector<std::string> members = texts_at(entry, "others", former_members_max - 1);
-    members.push_back(plain_text_at(entry, "member"));
-    const std::int64_t since = count_at(entry, "since");
-    if (members.back().empty() || since == 0) return;
-    const auto whole = parse_application(entry);
-    for (Application& site : split_by_site(place_of(whole ? *whole : application))) {
-        records.sites.push_back({std::move(site), 0, since, false, members});
-    }
-    // A value that cannot be read counts as guarded.
-    const bool is_unreadable =
-        value_at(entry, "guarded") != false && !has_guard(*application.options);
-    for (RuleRecord& rule : rules_of(application, is_unreadable)) {
-        for (const std::string& member : members) rule.holders[member];
-        records.rules.push_back(std::move(rule));
-    }
-}
-
 RoutingMemory read_routing(const Json& memory, std::size_t& unreadable) {
     RoutingMemory routing{.records = read_stored_site_records(memory, unreadable)};
     for (const Json& entry : list_at(memory, "closed")) {
         if (routing.closed.size() == remembered_closed_max) break;
         const auto application = parse_place(entry);
         unreadable += application ? 0U : 1U;
-        if (!application) continue;
-        routing.closed.push_back(place_of(*application));
-        read_reservation(entry, *application, routing.records);
+        if (application) routing.closed.push_back(place_of(*application));
     }
     if (const Json* const lost = find_member(memory, "lost-guards")) {
         routing.lost_guards = read_struct<LostGuards>(*lost);

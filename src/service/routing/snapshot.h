@@ -9,10 +9,9 @@
 // it (seed::KeeperConfig::remembered). `xxd -r -p | zcat` decodes the metadata. `lists` has the
 // lists that do not fit into metadata, each once. A member's list is found by the digest in its
 // metadata, so an altered list is ignored. `closed` has the closed places (places.h);
-// site_records.h describes `sites` and `rules`. Earlier versions kept these in `closed`, with
-// `member`, `since` and `guarded`. `at` and `cluster` are those of SnapshotStamp. A disk error or
-// an editor may have changed the text, so it is parsed like untrusted input: with limits, and
-// without the members that are malformed.
+// site_records.h describes `sites` and `rules`. `at` and `cluster` are those of SnapshotStamp. A
+// disk error or an editor may have changed the text, so it is parsed like untrusted input: with
+// limits, and without the members that are malformed.
 #pragma once
 
 #include <map>
@@ -35,6 +34,7 @@
 #include "service/routing/site_caches.h"
 #include "service/routing/site_memory.h"
 #include "service/routing/trusted_targets.h"
+#include "text/json.h"
 
 namespace scrimp::service {
 
@@ -95,6 +95,9 @@ inline constexpr std::size_t remembered_closed_max = 6000;
 inline constexpr std::size_t remembered_closed_bytes_max = std::size_t{1} << 20;
 /// Room for all members and records, and for lists in which every character is escaped.
 inline constexpr std::size_t memory_bytes_max = std::size_t{24} << 20;
+/// Far above what is written, so that no single record can make the file unreadable.
+inline constexpr JsonLimits snapshot_limits{
+    .bytes_max = memory_bytes_max, .depth_max = 256, .values_max = std::size_t{4} << 20};
 
 /// Deterministic: balancers first, then sorted by name. Skips members whose name is empty, not
 /// printable ASCII or longer than 255 bytes, and those with more than 512 bytes of metadata; gossip

@@ -202,29 +202,12 @@ TEST(Snapshot, leaves_out_a_member_at_fault_and_refuses_what_is_no_memory) {
     }
 }
 
-TEST(Snapshot, reads_the_reservations_of_earlier_versions_and_writes_them_as_records) {
-    const std::string earlier =
-        R"({"version":1,"members":[],"closed":[{"name":"admin","listen-port":"443",)"
-        R"("application-port":"80","protocol":"http","domains":["a.example","b.example"],)"
-        R"("allow":["10.0.0.0/8"],"member":"b1","others":["b2"],"since":1790000000,)"
-        R"("guarded":true,"left":true}]})";
-    RoutingMemory routing;
+TEST(Snapshot, keeps_its_stamp) {
     SnapshotStamp stamp;
-    ASSERT_TRUE(parse_snapshot(earlier, &routing, &stamp));
-    EXPECT_EQ(stamp.cluster, "");
-    const std::string text = stamped(render_snapshot({}, routing), {1'790'000'100, "abc"});
-    ASSERT_TRUE(parse_snapshot(text, &routing, &stamp)) << text;
+    ASSERT_TRUE(
+        parse_snapshot(stamped(render_snapshot({}), {1'790'000'100, "abc"}), nullptr, &stamp));
     EXPECT_EQ(stamp.at, 1'790'000'100);
     EXPECT_EQ(stamp.cluster, "abc");
-    EXPECT_EQ(routing.closed.size(), 1U);
-    ASSERT_EQ(routing.records.sites.size(), 2U);
-    EXPECT_EQ(routing.records.sites[1].since, 1'790'000'000);
-    EXPECT_EQ(routing.records.sites[1].members, (std::vector<std::string>{"b2", "b1"}));
-    ASSERT_EQ(routing.records.rules.size(), 2U);
-    EXPECT_EQ(routing.records.rules[1].key, "allow");
-    EXPECT_EQ(routing.records.rules[1].version, 0) << "any peer's record is to win";
-    EXPECT_EQ(routing.records.rules[1].holders.size(), 2U);
-    EXPECT_EQ(routing.records.rules[1].application.options->allow.at(0).text(), "10.0.0.0/8");
 }
 
 }  // namespace
