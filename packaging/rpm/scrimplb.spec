@@ -49,6 +49,12 @@ fi
 systemctl enable --quiet scrimplb-boot || :
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload
+# The running node still serves the sites of a file that this version cannot read.
+if systemctl is-active --quiet scrimplb && ! scrimplb validate /etc/scrimplb/scrimp.json >/dev/null; then
+    echo "scrimplb: the node was not restarted, because the new version rejects this file." \
+        "Correct the file before the next reboot, then run: systemctl try-restart 'scrimplb*.service'" >&2
+    exit 1
+fi
 systemctl try-restart scrimplb-containers || :
 if systemctl is-active --quiet scrimplb; then
     # A node that stops in order would take its applications out of service.

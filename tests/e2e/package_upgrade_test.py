@@ -19,6 +19,20 @@ class Upgrade(BootedCase):
         machine.file("/usr/bin/deb-systemd-invoke").write_text(SLOW_HELPER)
         self.upgrade(machine)
 
+    def test_the_node_is_not_restarted_while_the_new_version_rejects_a_file(self):
+        machine = self.boot_balancer(self.packages)
+        start_application(machine, HOME)
+        machine.run(f"scrimplb serve http://{HOME.domain} {HOME.port}")
+        pid = machine.show("scrimplb", "MainPID")
+        machine.run("sed -i '1i # Version 0.5.0 accepts this.' /etc/scrimplb/applications.d/*.json")
+        with self.assertRaisesRegex(AssertionError, r"(?s)\.json: line 1.*//.*dpkg --configure -a"):
+            machine.install(self.packages, "scrimplb")
+        self.assertEqual(machine.show("scrimplb", "MainPID"), pid)
+        self.assert_served(machine)
+        machine.run("sed -i 's|^#|//|' /etc/scrimplb/applications.d/*.json; dpkg --configure -a")
+        self.assertNotEqual(machine.show("scrimplb", "MainPID"), pid)
+        self.assert_served(machine)
+
     def upgrade(self, machine):
         pid = machine.show("scrimplb", "MainPID")
         since = machine.run("date +%s.%6N").strip()
@@ -28,6 +42,9 @@ class Upgrade(BootedCase):
         journal = machine.run(f"journalctl --sync; journalctl --unit scrimplb --since @{since}")
         self.assertIn("starts as", journal)
         self.assertNotIn("leaving the cluster", journal)
+        self.assert_served(machine)
+
+    def assert_served(self, machine):
         self.assertIn("home lb", machine.run(
             f"curl --include --connect-to ::127.0.0.1 http://{HOME.domain}/"))
 
