@@ -81,8 +81,7 @@ upgrade_and_change() {
     expect 0 vps 'scrimplb set shop.example.com body-limit 50m'
     expect 0 vps 'scrimplb set email ops@example.com'
     expect 0 vps 'scrimplb set trusted-proxies 173.245.48.0/20'
-    expect 1 vps 'scrimplb logs shop.example.com' 'turn that on: '
-    expect 0 vps "${said##*turn that on: }"
+    expect 0 vps 'scrimplb logs shop.example.com'
     expect 0 vps 'grep "By the owner" /etc/scrimplb/scrimp.json; scrimplb status' '1 of 1 site up'
     stop_visiting shop
 }

@@ -4,17 +4,17 @@
 #include <array>
 #include <utility>
 
+#include "base/strings.h"
 #include "problems/certificate_kinds.h"
 #include "problems/cluster_kinds.h"
 #include "problems/node_kinds.h"
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
-#include "text/struct_fields.h"
 
 namespace scrimp::problems {
 namespace {
 
-constexpr std::array other_kinds{&unclassified};
+constexpr std::array other_kinds{&node_outdated, &unclassified};
 
 constexpr std::array areas{
     Area{"Machines and the tunnel", cluster_kinds},  Area{"Sites and applications", site_kinds},
@@ -35,17 +35,10 @@ const ProblemKind& kind_with_code(std::string_view code) {
     return unclassified;
 }
 
-Problem from_older_node(std::string subject, std::string_view text) {
-    return {&unclassified, std::move(subject), as_sentence(text)};
-}
-
-void visit_with_legacy_text(StructFields& json, const char* key, const char* text_key,
-                            Problem& problem) {
-    std::string text = problem.legacy_text();
-    const bool was_set = static_cast<bool>(problem);
-    json.unless_empty(text_key, text, {FieldLimits::Text::Escaped});
-    if (!problem.is(unclassified)) json.unless_empty(key, problem);
-    if (!was_set && !problem && !text.empty()) problem = {&unclassified, "", text};
+Problem outdated_node_problem(const std::string& node) {
+    const std::string name = printable(node);
+    return {&node_outdated, name, name + " runs a version of Scrimp LB before 0.5.0.",
+            "Upgrade Scrimp LB on " + name + "."};
 }
 
 }  // namespace scrimp::problems

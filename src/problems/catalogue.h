@@ -15,8 +15,14 @@ inline constexpr std::string_view troubleshooting_page =
 
 inline constexpr ProblemKind unclassified{
     "unclassified", ProblemSeverity::Warning, "A node of another version reports a problem",
-    "The message comes from a node that runs an older or a newer version of Scrimp LB, so this "
+    "The message comes from a node that runs a newer version of Scrimp LB, so this "
     "node has no code for it. Follow the message, or run `scrimplb status` on the other node."};
+
+inline constexpr ProblemKind node_outdated{
+    "node-outdated", ProblemSeverity::Error, "A node's version is no longer supported",
+    "A cluster can combine this version only with the previous release and with the Go program. An "
+    "older balancer may reject sites or ignore changes, and an older backend may not follow `set`. "
+    "[Upgrade](upgrading.md) the node. Its stored files stay valid."};
 
 struct Area {
     std::string_view title;
@@ -27,12 +33,6 @@ struct Area {
 /// Returns `unclassified` if no kind has this code.
 [[nodiscard]] const ProblemKind& kind_with_code(std::string_view code);
 
-/// Wraps the text in which a node without codes reports a problem.
-[[nodiscard]] Problem from_older_node(std::string subject, std::string_view text);
-
-/// Writes or reads `problem` under `key`, and its text under `text_key` for nodes without codes.
-/// If only the text is present, the problem is `unclassified`, and it is passed on unchanged.
-void visit_with_legacy_text(StructFields& json, const char* key, const char* text_key,
-                            Problem& problem);
+[[nodiscard]] Problem outdated_node_problem(const std::string& node);
 
 }  // namespace scrimp::problems

@@ -12,15 +12,6 @@ namespace {
 /// A cause may quote several lines of a proxy's output, which need not be ASCII.
 constexpr FieldLimits received_text{FieldLimits::Text::Escaped, 1500};
 
-/// Puts the first word of a sentence in lower case, unless it is a name such as "Scrimp LB", "DNS"
-/// or "WireGuard".
-std::string as_clause(const std::string& sentence) {
-    const std::string word = sentence.substr(0, sentence.find(' '));
-    const std::string folded = lower(word);
-    const bool is_name = word == "Scrimp" || (!word.empty() && !word.ends_with(folded.substr(1)));
-    return is_name ? sentence : folded + sentence.substr(word.size());
-}
-
 }  // namespace
 
 std::string_view name_of(ProblemSeverity severity) {
@@ -30,11 +21,6 @@ std::string_view name_of(ProblemSeverity severity) {
 
 std::string Problem::text() const {
     return join_sentences(cause, fix);
-}
-
-std::string Problem::legacy_text() const {
-    if (fix.empty()) return cause;
-    return cause.substr(0, cause.size() - (cause.ends_with('.') ? 1 : 0)) + "; " + as_clause(fix);
 }
 
 std::string as_sentence(std::string_view text) {

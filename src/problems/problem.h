@@ -42,8 +42,6 @@ struct Problem {
     [[nodiscard]] std::string_view code() const { return kind == nullptr ? "" : kind->code; }
     /// Returns the cause followed by the fix.
     [[nodiscard]] std::string text() const;
-    /// Returns "CAUSE; FIX", the form in which version 0.2 and older expect a problem.
-    [[nodiscard]] std::string legacy_text() const;
     friend bool operator==(const Problem&, const Problem&) = default;
 };
 

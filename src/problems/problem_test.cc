@@ -13,17 +13,8 @@ namespace {
 
 const Problem offline{&machine_offline, "home", "home is offline.", "Switch it on."};
 
-TEST(Problem, joins_cause_and_fix_for_people_and_for_older_nodes) {
+TEST(Problem, joins_cause_and_fix) {
     EXPECT_EQ(offline.text(), "home is offline. Switch it on.");
-    EXPECT_EQ(offline.legacy_text(), "home is offline; switch it on.");
-    EXPECT_EQ(from_older_node("vps", "it is full; free space").text(), "it is full; free space.");
-}
-
-TEST(Problem, keeps_the_capitals_of_names_in_the_text_for_older_nodes) {
-    for (const std::string fix : {"Scrimp LB retries.", "DNS is slow.", "WireGuard retries."}) {
-        EXPECT_EQ((Problem{&machine_offline, "", "It fails.", fix}).legacy_text(),
-                  "It fails; " + fix);
-    }
 }
 
 TEST(Problem, survives_a_message_to_another_node) {

@@ -13,7 +13,6 @@ from harness.aws_gateway import Gateway, is_allowed
 from harness.aws_scaling import GONE, IN_SERVICE, PENDING, Member, Scaling
 from harness.pages import command_of, files_of, section_of
 from harness.process import ROOT, run
-from harness.released import RELEASE_0_3, RELEASE_0_4
 
 BAD_VARIABLES: list[dict[str, Any]] = [
     {"domain": "https://shop.example.com", "release_url": "http://packages.example.com",
@@ -141,10 +140,10 @@ class Module(AccountCase):
         return json.loads(self.tofu("show", "-json", "plan"))["resource_changes"]
 
     def test_the_state_of_version_0_3_keeps_its_address_bucket_and_key(self) -> None:
-        self.check_upgrade(RELEASE_0_3, "aws_instance.balancer")
+        self.check_upgrade("e421096a", "aws_instance.balancer")
 
     def test_the_state_of_version_0_4_keeps_its_address_bucket_and_key(self) -> None:
-        self.check_upgrade(RELEASE_0_4, "aws_autoscaling_group.balancer")
+        self.check_upgrade("763afd76", "aws_autoscaling_group.balancer")
 
     def check_upgrade(self, release: str, balancer: str) -> None:
         for path in self.module.glob("*.tf"):

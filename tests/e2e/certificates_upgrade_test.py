@@ -1,6 +1,5 @@
-"""A balancer of release 7391f01e with 20 certificates, and so with a server block for each, is
-upgraded under load and then rolled back to a generation that the release has stored. It runs as
-the packages run it. The test builds that release, unless SCRIMPLB_OLD names it."""
+"""A balancer of the latest release with 20 certificates is upgraded under load, and then rolled back
+to a generation that the release has stored. It runs as the packages run it."""
 
 import os
 import pathlib
@@ -13,13 +12,11 @@ from harness.case import ClusterCase
 from harness.client import Client
 from harness.cluster import Cluster
 from harness.load import Load
-from harness.many import MAP
 from harness.node import SCRIMPLB, scrimplb
 from harness.packaged import DAEMON, Packaged, add_helper, start_daemon, with_packaged_workers
-from harness.released import install, released_program
+from harness.released import LATEST_RELEASE, install, released_program
 from harness.wait import wait_until
 
-RELEASE = "7391f01e"
 SITES = [f"d{number}.upgrade.example" for number in range(20)]
 GUARDED, LATER = SITES[-2:]
 OPEN = SITES[:-2]
@@ -41,7 +38,7 @@ class TwentyCertificates(ClusterCase):
         for domain in SITES:
             (self.folder / f"{domain}.pem").write_text("".join(self.authority.sign(domain)))
         self.programs = os.path.join(cluster.directory, "programs")
-        cluster.balancer.program = install(released_program(RELEASE), self.programs)
+        cluster.balancer.program = install(released_program(LATEST_RELEASE), self.programs)
         self.helper_program = cluster.balancer.program + "-activate"
         self.running = Packaged(cluster, add_helper(cluster, program=self.helper_program))
         self.addCleanup(lambda: self.running.stop())
@@ -60,6 +57,13 @@ class TwentyCertificates(ClusterCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
+    def wait_rendered_again(self) -> None:
+        """The release's generator writes another text, so its generations have other names."""
+        wait_until(lambda: self.generation() not in self.stored, 60, "the text is rendered again")
+
+    def generation(self) -> str:
+        return re.search(r"# Generation (\w+)", self.cluster.nginx.text())[1]
+
     def wait_statuses(self, later: int) -> None:
         expected = [*[200] * len(OPEN), 403, later]
         wait_until(lambda: [self.status_of(domain) for domain in SITES] == expected, 60,
@@ -74,17 +78,17 @@ class TwentyCertificates(ClusterCase):
         guarded.node.config["backend-config"]["applications"][0]["allow"] = ["203.0.113.0/24"]
         guarded.start()
         self.wait_statuses(later=503)
-        stored = re.search(r"# Generation (\w+)", cluster.nginx.text())[1]
+        stored = self.generation()
         cluster.add_backend("later", application_name="later", domains=[LATER]).start()
         self.wait_statuses(later=200)
-        self.assertNotIn(MAP, cluster.nginx.text())
+        self.stored = (stored, self.generation())
         return stored
 
     def test_a_generation_that_was_pinned_before_the_upgrade_is_rendered_again(self) -> None:
         self.config("rollback", self.serve_with_the_old_version())
         install(SCRIMPLB, self.programs)
         self.restart()
-        wait_until(lambda: MAP in self.cluster.nginx.text(), 60, "the sites share a server")
+        self.wait_rendered_again()
         self.wait_statuses(later=503)
         self.config("unpin")
         self.wait_statuses(later=200)
@@ -104,7 +108,7 @@ class TwentyCertificates(ClusterCase):
         helper = Activator(cluster.directory, cluster.balancer.config_path, DAEMON,
                            self.helper_program).start()
         self.addCleanup(helper.stop)
-        wait_until(lambda: MAP in cluster.nginx.text(), 60, "the sites share a server")
+        self.wait_rendered_again()
         self.wait_statuses(later=503)
 
     def test_no_request_is_lost_and_an_old_generation_keeps_its_guards(self) -> None:
@@ -113,7 +117,7 @@ class TwentyCertificates(ClusterCase):
         with Load(self.authority.path, OPEN, cluster.nginx.https_port, rate=200) as load:
             install(SCRIMPLB, self.programs)
             self.restart()
-            wait_until(lambda: MAP in cluster.nginx.text(), 60, "the sites share a server")
+            self.wait_rendered_again()
             self.wait_statuses(later=200)
 
             self.assertIn("is served and pinned", self.config("rollback", stored))

@@ -13,7 +13,6 @@ from collections.abc import Callable
 from harness.fleet import (APPLICATION_PORT, DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, WELL,
                            Balancer, FleetCase, Host, Json, site)
 from harness.proxy import read
-from harness.released import RELEASE_0_2, RELEASES, released_program
 from harness.wait import holds_for, wait_until
 
 OPEN, FORBIDDEN, CLOSED, UNKNOWN = 200, 403, 503, 308
@@ -347,42 +346,3 @@ class Long(DeliveryCase):
         self.assertIn("the balancer itself listens", host.must("reload", status=FAILED))
         for change in self.changes(host)[1:]:
             self.assert_served(balancer, change)
-
-
-class EarlierVersions(DeliveryCase):
-    def restart_as(self, host: Host, release: str) -> None:
-        host.node.stop()
-        host.node.program = released_program(release)
-        host.start()
-        self.wait_together()
-
-    def test_an_earlier_balancer_confirms_changes_unless_it_is_pinned(self) -> None:
-        balancer, host = self.start()
-        self.restart_as(balancer, RELEASES[-1])
-        for change in self.changes(host):
-            self.assert_served(balancer, change)
-        self.pin(balancer)
-        unserve = ["unserve", domain("deploy"), "--timeout", "3s",
-                   "--config-file", host.node.config_path]
-        self.assert_fails(balancer, Change(host, unserve, "deploy", UNKNOWN), "has not confirmed")
-        host.wait_status(DEGRADED, "lb1 has not confirmed")
-
-    def test_an_earlier_balancer_follows_a_release(self) -> None:
-        balancers = current, earlier = self.balancer(), self.balancer("lb2")
-        self.restart_as(earlier, RELEASE_0_2)
-        self.backend("b2", site("blog", domain("blog")))
-        (b1,) = self.serving(current, 1)
-        for balancer in balancers:
-            balancer.wait_status(WELL, "2 of 2 sites up")
-        b1.stop()
-        for balancer in balancers:
-            balancer.wait_status(DEGRADED, "1 of 2 sites up")
-        current.must("release", "web")
-        for balancer in balancers:
-            balancer.wait_status(WELL, "1 of 1 site up")
-
-    def test_an_earlier_backend_gets_its_answers(self) -> None:
-        balancer, host = self.start()
-        self.restart_as(host, RELEASES[-1])
-        balancer.wait_answer(OPEN, domain("drain"))
-        self.assert_served(balancer, Change(host, ["drain", "drain", "--wait"], "drain", CLOSED))

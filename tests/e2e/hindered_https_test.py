@@ -101,7 +101,7 @@ class Story(HttpsCase):
         nft = balancer.network.command("nft")
         close = ("table ip closed { chain input { type filter hook input priority 0; "
                  "iifname eth0 tcp dport 80 reject with tcp reset; }; }")
-        serve = f"scrimplb serve {CLOSED} 8080"
+        serve = f"scrimplb serve {CLOSED} 8080 --drop-guards"
         run(*nft, close)
         self.assertIn("setup balancer --public-dns", self.type(balancer, serve, status=3))
         run(*nft, "delete table ip closed")
@@ -140,10 +140,11 @@ class Story(HttpsCase):
 
     def with_slow_name_servers_and_one_value(self, balancer: InstalledMachine) -> None:
         self.front.orders.clear()
+        flags = "--timeout 2m --drop-guards"  # The CDN's site has the same target, and a guard.
         self.assertIn(f"0 of 1 name servers show {CHALLENGE}",
-                      self.type(balancer, f"scrimplb serve '*.{DUCK}' 8080 --timeout 2m"))
+                      self.type(balancer, f"scrimplb serve '*.{DUCK}' 8080 {flags}"))
         self.assertIn("is queued behind the TXT record of another",
-                      self.type(balancer, f"scrimplb serve {DUCK} 8080 --timeout 2m"))
+                      self.type(balancer, f"scrimplb serve {DUCK} 8080 {flags}"))
         self.show_two_values(balancer)
         for site in (DUCK, f"a.{DUCK}"):
             self.wait_for("the shop", lambda site=site: self.visit_trusting(balancer, site))

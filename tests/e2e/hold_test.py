@@ -26,7 +26,6 @@ from harness.fleet import (APPLICATION_PORT, ENGINE, FAILED, HTTPS_PORT, OFFICE,
 from harness.machines.network import Network
 from harness.process import Process
 from harness.proxy import make_certificate, read
-from harness.released import RELEASES, released_program
 from harness.size import load_text, size
 from harness.wait import wait_until
 
@@ -395,20 +394,6 @@ class Long(HoldCase):
         self.assert_ends(deploy, WELL)
         self.assert_ends(self.command(spare, "deploy", "web", "--", "true"), WELL, "in reserve")
         self.assertEqual(spare.server.count("/order"), 0)
-
-    @unittest.skipUnless(ENGINE == "nginx", "one proxy is enough")
-    def test_an_earlier_balancer_sees_a_drain(self) -> None:
-        balancer = self.balancer()
-        balancer.node.stop()
-        balancer.node.program = released_program(RELEASES[-1])
-        balancer.start()
-        (b1,) = self.serving(balancer, 1)
-        deploy = self.deploy(b1)
-        self.assertIn("lb1 cannot hold its requests, so visitors get 503", deploy.output())
-        self.assertEqual(balancer.get().status, 503)
-        self.end_command()
-        self.assert_ends(deploy, WELL)
-        self.assertEqual(balancer.get().status, 200)
 
 
 class Measurement(HoldCase):

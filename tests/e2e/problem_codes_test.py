@@ -18,12 +18,11 @@ from harness.container_case import Host as ContainerHost
 from harness.fleet import (DEGRADED, PATIENCE, QUICK_CHECK, VISITOR, WEB, FleetCase, Host, Json,
                            Visitors, site)
 from harness.machines.network import make_switch, new_network
-from harness.node import SCRIMPLB, scrimplb
-from harness.problems import AMBIENT, wait_codes, wait_only
+from harness.node import scrimplb
+from harness.problems import wait_codes, wait_only
 from harness.process import run
 from harness.proxy import read
 from harness.receiver import Receiver
-from harness.released import RELEASES, released_program
 from harness.wait import wait_until
 
 OTHER = "other.scrimp.test"
@@ -379,21 +378,6 @@ class Long(PairCase):
         self.restart(self.b1)
         self.balancer()
         self.wait_well()
-
-    def test_a_node_that_was_not_restarted_after_an_upgrade(self) -> None:
-        self.lb = self.balancer()
-        self.lb.node.program = released_program(RELEASES[-1])
-        self.restart(self.lb)
-
-        def doctor_codes() -> set[str]:
-            report = scrimplb("doctor", "--format", "json", "--config-file",
-                              self.lb.node.config_path, seconds=PATIENCE).stdout
-            return {check["code"] for check in json.loads(report)["checks"] if "code" in check}
-
-        self.assertEqual(doctor_codes(), {"unclassified"})
-        self.lb.node.program = SCRIMPLB
-        self.restart(self.lb)
-        self.assertEqual(doctor_codes() - set(AMBIENT), {"no-backend"})
 
 
 class Containers(ContainerCase):

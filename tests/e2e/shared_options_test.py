@@ -14,7 +14,7 @@ from harness.case import WEB
 from harness.fleet import DEGRADED, ENGINE, FAILED, OFFICE, PATIENCE, VISITOR, WELL, Visitors, site
 from harness.node import SCRIMPLB
 from harness.process import run, try_run
-from harness.released import LATEST_RELEASE, RELEASE_0_3, RELEASE_0_4, released_program
+from harness.released import LATEST_RELEASE, released_program
 from harness.wait import wait_until
 from planning_test import OTHER, UNCONFIRMED, Planning
 
@@ -373,41 +373,6 @@ class Changes(SharedCase):
                 balancer.wait_status(WELL)
 
 
-class Upgrade(SharedCase):
-    def test_nobody_gains_access_when_backends_differ(self):
-        old = os.environ.get("SCRIMPLB_OLD") or released_program(RELEASE_0_3)
-        self.restart(self.lb, old)
-        b1, b2 = (self.backend(name, config=self.own_folder(name)) for name in ("b1", "b2"))
-        for host, users in ((b1, ("ann", "eve")), (b2, ("ann", "bob"))):
-            self.restart(host, old)
-            for words in (("serve", WEB, "8080"),
-                          ("set", WEB, "basic-auth", *(user("old", each) for each in users))):
-                try_run(old, *words, "--config-file", host.node.config_path)
-        run(old, "set", f"{WEB}/admin", "allow", OFFICE, "--config-file", b1.node.config_path)
-        for host, keys in ((b1, {"allow": [OFFICE]}), (b2, {"paths": ["/api"]})):
-            self.write(f"apps-{host.name}/other.json", json.dumps(site(OTHER, OTHER) | keys))
-            host.must("reload")
-
-        def allowed():
-            return {(domain, path, source, name) for domain in (WEB, OTHER)
-                    for path in ("/", "/admin", "/api") for source in (OFFICE, VISITOR)
-                    for name in ("ann", "bob", "eve")
-                    if self.lb.get(domain, path, source, headers=login("old", name)).status == 200}
-
-        before = allowed()
-        self.assertEqual(len(before), 5 + 9)
-        for host in (b1, self.lb, b2):
-            self.restart(host, SCRIMPLB)
-            wait_until(lambda: allowed() == before, PATIENCE, "the same visitors are allowed")
-            if host is b1:
-                self.assertIn("lb1 runs an older version",
-                              self.scrimplb(b1, "set", WEB, "deny", "192.0.2.1"))
-        self.restart(b2, old)
-        self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
-        b1.stop()
-        self.wait_served_by(b2, "new")
-
-
 class StoredChanges(SharedCase):
     def test_those_of_the_latest_release_apply_during_and_after_an_upgrade(self):
         old = released_program(LATEST_RELEASE)
@@ -470,17 +435,14 @@ class StoredChanges(SharedCase):
 
 
 class OlderBalancer(SharedCase):
-    def test_commands_name_a_balancer_that_has_no_cache(self):
-        self.restart(self.lb, released_program(RELEASE_0_4))
-        host = self.backend("b1", config=self.own_folder("b1"))
-        self.wait_together()
-        warning = f"runs an earlier version and ignores options of '{WEB}' (cache)"
-        self.assertIn(warning, self.scrimplb(host, "serve", WEB, "8080", "--cache"))
-        self.assertNotIn("ignores", self.scrimplb(host, "unset", WEB, "cache"))
-        self.assertIn(warning, self.scrimplb(host, "set", WEB, "cache", "true"))
-        self.assertEqual(self.lb.get().status, 200)
+    def test_commands_name_a_balancer_that_ignores_an_option(self):
+        self.restart(self.lb, released_program(LATEST_RELEASE))
+        host = self.join("b1")
+        warning = f"runs an earlier version and ignores options of '{WEB}' (auth-check)"
+        self.assertIn(warning, self.scrimplb(host, "set", WEB, "auth-check", "off"))
+        self.assertEqual(self.lb.get(headers=login("old")).status, 200)
         self.restart(self.lb, SCRIMPLB)
-        self.assertNotIn("ignores", self.scrimplb(host, "set", WEB, "cache-lifetime", "1m"))
+        self.assertNotIn("ignores", self.scrimplb(host, "set", WEB, "auth-check", "/private"))
 
 
 if __name__ == "__main__":

@@ -18,7 +18,6 @@ from harness.node import application
 from harness.pages import command_of, commands_of
 from harness.process import run
 from harness.proxy import read
-from harness.released import RELEASES, released_program
 from harness.size import load_text, size, spread_text
 from harness.wait import holds_for, wait_until
 
@@ -254,23 +253,6 @@ class Long(StandbyCase):
             run("nft", "delete table ip cut")
         for balancer in balancers:
             balancer.wait_answered_by(primary)
-
-    def test_an_earlier_balancer_serves_only_the_primary(self) -> None:
-        balancer = self.balancer()
-        balancer.node.stop(PATIENCE)
-        balancer.node.program = released_program(RELEASES[-1])
-        balancer.start()
-        primary = self.wired("primary", site())
-        balancer.wait_answered_by(primary)
-        with self.without_failover(balancer, standby := self.wired("standby", site(standby=True))):
-            standby.node.wait_log("does not serve 'web' (standby)", seconds=PATIENCE)
-            balancer.node.wait_log("refused: standby", seconds=PATIENCE)
-            standby.wait_problem("site-rejected", "does not support `standby`",
-                                 "Upgrade Scrimp LB on lb1.")
-            time.sleep(2)
-        primary.stop()
-        balancer.wait_answer(503)
-        self.assertEqual(standby.server.requests, [])
 
     def measure(self, what: str, fail: Callable[[Host], None],
                 repair: Callable[[Host], None], others: int = 0) -> None:

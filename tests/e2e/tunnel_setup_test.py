@@ -16,7 +16,7 @@ from harness.forward import Forward
 from harness.homes import VPS, HomesCase
 from harness.installed import InstalledMachine
 from harness.pages import blocks_of, command_of, files_of, section_of
-from harness.released import RELEASES, released_program
+from harness.released import LATEST_RELEASE, released_program
 from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
 
@@ -299,7 +299,7 @@ class Long(TunnelCase):
         vps = self.set_up_balancer(BALANCER, VPS, flags="--tunnel")
         self.add_served_home(vps)
         old = self.add_bare_machine("10.0.0.6", packages=("scrimplb",))
-        shutil.copy(released_program(RELEASES[-1]), old.file("/usr/bin/scrimplb"))
+        shutil.copy(released_program(LATEST_RELEASE), old.file("/usr/bin/scrimplb"))
         self.run_application(old)
         self.type(old, f"scrimplb setup backend {self.invite(vps)}")
         self.type(old, f"scrimplb serve {DOMAIN} 8080")

@@ -2,7 +2,6 @@
 of the helper, Docker's nftables backend, and a balancer that is known by a DNS name."""
 
 import json
-import shutil
 import threading
 import unittest
 from functools import partial
@@ -12,7 +11,6 @@ from harness.homes import VPS
 from harness.installed import InstalledMachine
 from harness.machines.network import Network
 from harness.pages import command_of
-from harness.released import PROGRAMS, released_program
 from tunnel_setup_test import PHOTOS, TunnelCase
 
 NAME = "vps.example.com"
@@ -157,22 +155,17 @@ class Long(TunnelCase):
         self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {MOVED}")
         self.assertNotIn(NAME, vps.file("/etc/scrimplb/scrimp.json").read_text())
 
-    def test_a_home_of_version_0_2_joins_and_learns_the_name_after_its_upgrade(self) -> None:
+    def test_a_home_whose_stored_peers_lack_the_name_learns_it(self) -> None:
+        """Version 0.2.0 did not store the name."""
         vps = self.set_up_named_balancer()
         home = self.add_home(1)
-        set_dns("", home)
-        old = released_program("7391f01e", (*PROGRAMS, "scrimplb-tunnel"))
-        self.type(home, "mv /usr/bin/scrimplb /srv; mv /usr/lib/scrimplb/scrimplb-tunnel /srv")
-        shutil.copy(old, home.file("/usr/bin"))
-        shutil.copy(f"{old}-tunnel", home.file("/usr/lib/scrimplb"))
+        set_dns(VPS, home)
         self.type(home, f"scrimplb setup backend {self.invite(vps)}")
         self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
         self.type(home, f"scrimplb serve {PHOTOS} 2283")
-        self.assertNotIn(NAME, home.file(STATE).read_text())
-
-        # An upgrade restarts the node, and leaves the old helper running.
-        self.type(home, "mv /srv/scrimplb /usr/bin/scrimplb")
-        home.systemctl("restart", "scrimplb")
+        home.systemctl("stop", "scrimplb")
+        self.type(home, f"""sed -i 's/"hostname":"{NAME}",//g' {STATE}; ! grep {NAME} {STATE}""")
+        home.systemctl("start", "scrimplb")
         self.wait_for(NAME, home.file(STATE).read_text)
         self.assertFalse(home.file(f"{STATE}.damaged").exists())
         set_dns(MOVED, home)

@@ -1,7 +1,7 @@
-"""A cluster of a released version becomes one of today's, node by node and in any order, while
+"""A cluster of the latest release becomes one of today's, node by node and in any order, while
 clients ask 200 times a second. No request may fail.
 
-    ./dev e2e upgrade      builds the released versions, unless SCRIMPLB_OLD names a program
+    ./dev e2e upgrade      builds that release, unless SCRIMPLB_OLD names a program
 
 SCRIMP_ENGINE names the proxy.
 """
@@ -9,11 +9,9 @@ SCRIMP_ENGINE names the proxy.
 import os
 import unittest
 
-from harness import login
 from harness.network import network_for_module
 from harness.node import SCRIMPLB, application
-from harness.released import (LATEST_RELEASE, RELEASE_0_2, RELEASE_0_3, RELEASES, install,
-                              released_program)
+from harness.released import LATEST_RELEASE, install, released_program
 from harness.traffic_case import PATIENCE, TrafficCase
 from harness.wait import wait_until
 
@@ -29,13 +27,10 @@ def setUpModule():
 
 class Upgrade(TrafficCase):
     load = {"rate": 200}
-    release = RELEASES[0]
 
     def setUp(self):
         super().setUp()
-        self.old = released_program(self.release)
-        if self.release == RELEASES[0]:  # It has no request log.
-            del self.cluster.balancer.config["load-balancer-config"]["access-log"]
+        self.old = released_program(LATEST_RELEASE)
         self.nodes = {"balancer": self.cluster.balancer}
         self.upgrade("balancer", self.old, starts=False)
         self.cluster.start_balancer()
@@ -110,64 +105,8 @@ class Upgrade(TrafficCase):
             {**application("vault", self.cluster.nginx.https_port, backend.server.port),
              "path-options": [{"path": "/admin", "allow": ["203.0.113.0/24"]}]})
         self.upgrade("b1")
-        self.assertIn(self.cluster.get("vault.scrimp.test", "/admin").status, (403, 503))
-        if self.release in RELEASES[:2]:
-            backend.node.wait_log("does not serve 'vault' (path-options)")
-            self.upgrade("balancer")
         self.assertEqual([self.cluster.get("vault.scrimp.test", path).status
                           for path in ("/", "/admin")], [200, 403])
-
-
-class UpgradeOfTheSecondRelease(Upgrade):
-    release = RELEASES[1]
-
-    def test_a_balancer_that_does_not_know_a_guard_keeps_its_site_closed(self):
-        """b1 is of the release too, and announces the same sites without a guard."""
-        guarded = self.nodes["b2"]
-        service = login.Login(guarded.address)
-        self.addCleanup(service.close)
-        guarded.config["backend-config"]["applications"].append(
-            application("login", self.cluster.nginx.https_port, service.server_port))
-        guards = {"wiki": {"forward-auth": f"login{login.PATH}"},
-                  "staff": {"client-ca": self.cluster.nginx.chain}}
-        for name, has_guard in (("b2", True), ("b1", False)):
-            backend = self.cluster.backends[name]
-            backend.node.config["backend-config"]["applications"] += [
-                {**application(site, self.cluster.nginx.https_port, backend.server.port),
-                 **(guard if has_guard else {})} for site, guard in guards.items()]
-            self.upgrade(name, SCRIMPLB if has_guard else self.old)
-        self.nodes["b2"].wait_log(
-            "the balancer balancer runs an earlier version and does not serve",
-            "'wiki' (forward-auth)", "'staff' (client-ca)")
-
-        def statuses():
-            return [self.cluster.get(f"{site}.scrimp.test").status for site in guards]
-
-        self.assertLessEqual(set(statuses()), {403, 503})
-        self.upgrade("balancer")
-        self.assertEqual(statuses(), [302, 403])
-        self.upgrade("balancer", self.old)
-        self.assertLessEqual(set(statuses()), {403, 503})
-        self.nodes.pop("b2").kill()
-        self.cluster.wait_members(self.nodes, self.cluster.balancer, PATIENCE)
-        self.cluster.wait_quiet()
-        self.assertLessEqual(set(statuses()), {403, 503})
-
-
-class UpgradeOfTheThirdRelease(Upgrade):
-    release = RELEASES[2]
-
-
-class UpgradeOfTheFourthRelease(Upgrade):
-    release = RELEASE_0_2
-
-
-class UpgradeOfTheFifthRelease(Upgrade):
-    release = RELEASE_0_3
-
-
-class UpgradeOfTheLatestRelease(Upgrade):
-    release = LATEST_RELEASE
 
 
 if __name__ == "__main__":

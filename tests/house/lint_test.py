@@ -220,7 +220,7 @@ class NewFiles(unittest.TestCase):
 
     def test_cpp_passes_clang_tidy(self):
         # These are compiled only against headers that are not there before an installation.
-        apart = ("examples/", "tests/library/", "cmake/retired/")
+        apart = "examples/"
         checked = [name for name in new_files(".cc", ".h") if not name.startswith(apart)]
         tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DSCRIMP_TESTS=ON",

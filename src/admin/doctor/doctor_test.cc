@@ -252,7 +252,7 @@ TEST(DoctorCluster, passes_on_what_configuration_and_node_say) {
     node.own_version = "2";
     EXPECT_TRUE(says(fault_in(judge_node(node)), "restart"));
     node.own_version = "1";
-    node.problems = {{problems::from_older_node("", "nobody serves shop")}};
+    node.problems = {{{&problems::unclassified, "", "nobody serves shop."}}};
     EXPECT_TRUE(says(fault_in(judge_node(node)), "nobody serves shop"));
 }
 

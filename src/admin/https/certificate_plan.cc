@@ -166,7 +166,6 @@ SiteCertificate CertificatePlan::of(const Facts& facts, const service::Domain& d
     }
     if (needs_one(facts, domain)) add_order(facts, domain, site);
     if (site.shown != nullptr && site.shown->is_placeholder()) site.shown = nullptr;
-    if (site.problem) site.gap = "needs attention: " + site.problem.text();
     return site;
 }
 

@@ -38,8 +38,6 @@ struct SiteCertificate {
     /// Why clients reject the certificate, why it is not renewed, or why visitors do not arrive
     /// although it is issued.
     Problem problem{};
-    /// The same for older nodes, which print it after "the certificate". They send only this.
-    std::string gap{};
     OrderState order = OrderState::None;
     bool awaits_txt = false;  ///< It waits for the record of a DNS-01 challenge.
 };

@@ -90,7 +90,7 @@ TEST_F(CertificatePlanTest, a_name_that_no_authority_certifies_is_reported_once)
         EXPECT_TRUE(update.wanted.empty()) << name;
         EXPECT_EQ(update.warnings.size(), 1U) << name;
         EXPECT_TRUE(serve({{domain(name), 443}}).warnings.empty()) << name;
-        EXPECT_NE(plan.of(facts(), domain(name)).gap, "") << name;
+        EXPECT_TRUE(plan.of(facts(), domain(name)).problem) << name;
         EXPECT_EQ(plan.of(facts(), domain(name)).problem.code(), "certificate-untrusted") << name;
     }
 }
@@ -108,7 +108,7 @@ TEST_F(CertificatePlanTest, a_proxy_that_orders_by_itself_is_judged_by_what_it_p
     EXPECT_FALSE(serve({{shop, 443}}).probes.at(0).expected.has_value());
     EXPECT_EQ(plan.of(facts(), shop).problem.code(), "certificate-pending");
     probed.other = &known.all().front();
-    EXPECT_EQ(plan.of(facts(), shop).gap, "");
+    EXPECT_FALSE(plan.of(facts(), shop).problem);
 }
 
 }  // namespace

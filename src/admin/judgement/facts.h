@@ -107,8 +107,6 @@ struct RefusalRow {
     /// The application gets traffic, but with the stricter access rules of another backend.
     bool is_served = false;
     service::RefusalKind kind = service::RefusalKind::Other;
-    /// On a backend: the keys of the application's options for which the balancer is too old.
-    std::vector<std::string> unsupported_options{};
     friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
 };
 
@@ -119,7 +117,7 @@ struct FaultRow {
     std::uint16_t application_port = 0;
     Problem problem{};  ///< As the balancer describes it.
     /// The code from service::reason, with which the backend describes the problem itself. It is
-    /// empty if the balancer is older than 0.3, or if its proxy rejects the application.
+    /// empty if the balancer's proxy rejects the application.
     std::string reason{};
     bool is_blocked = false;  ///< No connection or no TLS handshake is possible.
 

@@ -200,15 +200,6 @@ Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer
     const auto problem = [&](const ProblemKind& kind, const std::string& cause, std::string fix) {
         return Problem{&kind, name.empty() ? backend : name, cause, std::move(fix)};
     };
-    // The reason that an older balancer gives is about an option that the user has not set.
-    if (!refusal.unsupported_options.empty()) {
-        return problem(
-            problems::site_rejected,
-            fmt::format("{}, because {} runs an older version of Scrimp LB that does "
-                        "not support `{}`.",
-                        rejects, balancer, fmt::join(refusal.unsupported_options, "`, `")),
-            fmt::format("Upgrade Scrimp LB on {}.", balancer));
-    }
     switch (refusal.kind) {
         case DomainTaken:
             return problem(problems::site_conflict, with_details(rejects, details),

@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "admin/judgement/site_problems.h"
-#include "problems/catalogue.h"
 #include "problems/cluster_kinds.h"
 #include "service/tunnel/addresses.h"
 #include "text/text_format.h"
@@ -33,7 +32,7 @@ void visit_fields(StructFields& json, TunnelStatus& status) {
     json.required("address", status.address);
     json.unless_empty("endpoint", status.endpoint);
     json.required("mtu", status.mtu);
-    problems::visit_with_legacy_text(json, "problem", "fault", status.problem);
+    json.unless_empty("problem", status.problem);
     json.required("peers", status.peers);
     json.unless_empty("outside", status.outside);
 }

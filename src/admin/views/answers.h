@@ -29,7 +29,7 @@ struct StatusAnswer {
     std::string address{};
     std::vector<std::string> warnings{};
     Sites sites{};
-    std::vector<Entry> problems{};  ///< A node older than 0.3 has only `warnings`.
+    std::vector<Entry> problems{};
     std::string published{};
     bool is_published = false;
     std::optional<TunnelStatus> tunnel{};

@@ -56,8 +56,8 @@ TEST(Answers, about_a_site_keep_their_bytes) {
     EXPECT_EQ(json_text(struct_json(parse_struct<SiteQuestion>(question).value())), question);
     const std::string view =
         R"({"balancers":[{"applications":[{"application":"shop","certificate_awaits_txt":true,)"
-        R"("certificate_gap":"why","certificate_order":"issued","machines":["b1"],"paths":[],)"
-        R"("protocol":"http","routed":true}],"closed":["/a"],"current":true,"fault":"why",)"
+        R"("certificate_gap":"","certificate_order":"issued","machines":["b1"],"paths":[],)"
+        R"("protocol":"http","routed":true}],"closed":["/a"],"current":true,)"
         R"("name":"lb","overruled":[{"key":"allow","machines":[],"path":""}],"tls":false}],)"
         R"("configured":["9f"]})";
     EXPECT_EQ(json_text(struct_json(parse_struct<SiteView>(view).value())), view);

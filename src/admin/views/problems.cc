@@ -142,25 +142,6 @@ void write_problems(JsonWriter& json, const Judgement& judgement) {
     for (const ReportedProblem& entry : written) write_reported_problem(json, entry);
     json.end_list();
     json.list_field("warnings", warnings_of(judgement));
-    std::vector<std::string> doubts;
-    json.begin_list("notices");
-    std::size_t count = 0;
-    for (const ReportedProblem& entry : judgement.problems) {
-        const Problem& problem = entry.problem;
-        if (!entry.is_node_wide || is_about_offline_machine(problem)) continue;
-        if (count++ == problems_written_max) break;
-        if (!entry.degrades()) {
-            doubts.push_back(problem.text());
-            continue;
-        }
-        json.begin_object();
-        json.field("code", problem.code());
-        json.field("reason", problem.cause);
-        if (!problem.fix.empty()) json.field("remedy", problem.fix);
-        json.end_object();
-    }
-    json.end_list();
-    if (!doubts.empty()) json.list_field("doubts", doubts);
 }
 
 std::string problems_and_sites_text(const Judgement& judgement, std::int64_t now) {

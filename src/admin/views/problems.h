@@ -10,8 +10,8 @@
 
 namespace scrimp::admin {
 
-/// Writes the members `problems` and `problem_count`, and the older members `warnings`, `doubts`
-/// and `notices`, which show parts of the same list.
+/// Writes the members `problems` and `problem_count`, and `warnings`, which shows a part of the
+/// same list as text.
 void write_problems(JsonWriter& json, const Judgement& judgement);
 
 /// Returns each problem with its sites and its fix, then the sites that are well, then the notes.

@@ -1,7 +1,5 @@
 #include "admin/views/site_report.h"
 
-#include "problems/catalogue.h"
-
 namespace scrimp::admin {
 
 void visit_fields(StructFields& json, SiteQuestion& question) {
@@ -18,7 +16,9 @@ static void visit_fields(StructFields& json, SiteApplication& application) {
     json.required("paths", application.paths, {.entries = service::places_max});
     json.required("machines", application.machines, {.entries = service::applications_max});
     json.required("routed", application.is_routed);
-    json.required("certificate_gap", application.certificate.gap, any_text);
+    const Problem& problem = application.certificate.problem;
+    std::string gap = problem ? "needs attention: " + problem.text() : "";
+    json.required("certificate_gap", gap, any_text);
     json.unless_empty("certificate_problem", application.certificate.problem);
     json.named("certificate_order", application.certificate.order, OrderState::Issued);
     json.optional("certificate_awaits_txt", application.certificate.awaits_txt);
@@ -36,7 +36,7 @@ void visit_fields(StructFields& json, SiteReport& report) {
     json.required("applications", report.applications);
     json.optional("closed", report.closed, {.entries = service::applications_max});
     json.optional("overruled", report.overruled);
-    problems::visit_with_legacy_text(json, "problem", "fault", report.problem);
+    json.unless_empty("problem", report.problem);
     json.unless_empty("probe_reason", report.probe_reason, {FieldLimits::Text::Escaped});
     json.unless_empty("foreign_file", report.foreign_file);
     json.unless_empty("missing_logins", report.missing_logins, {.entries = missing_logins_max});

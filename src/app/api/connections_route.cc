@@ -125,9 +125,8 @@ void add_connections_route(HttpRouter& router, const AdminSources& sources,
                 all->balancers.push_back({printable(machine.name), "it is offline"});
         }
         const auto take = [all](const std::string& name, const Json* body) {
-            all->balancers.push_back(
-                read_answer<plan::ConnectionsReport>(body).value_or(plan::ConnectionsReport{
-                    .unknown = "it runs an older version, or does not respond"}));
+            all->balancers.push_back(read_answer<plan::ConnectionsReport>(body).value_or(
+                plan::ConnectionsReport{.unknown = "it does not respond"}));
             all->balancers.back().balancer = name;
         };
         calls.call_all(questions, connections_topic, take, [all, reply] {

@@ -31,11 +31,8 @@ void add_fix(plan::Rejection& rejection) {
     rejection.reason = join_sentences(as_sentence(rejection.reason), problem.fix);
 }
 
-plan::Evaluation unchecked_by(const std::string& balancer, std::string reason,
-                              bool may_be_older = false) {
-    return {.balancer = printable(balancer),
-            .unchecked = std::move(reason),
-            .applies_changes = !may_be_older};
+plan::Evaluation unchecked_by(const std::string& balancer, std::string reason) {
+    return {.balancer = printable(balancer), .unchecked = std::move(reason)};
 }
 
 }  // namespace
@@ -66,7 +63,7 @@ void EvaluationDriver::ask_balancers(plan::Proposal proposal,
         if (answers_calls) {
             questions[name] = name == calls_.self() ? struct_json(proposal) : announced;
         } else {
-            all->balancers.push_back(unchecked_by(name, "it runs an older version", true));
+            all->balancers.push_back(unchecked_by(name, "it runs an older version"));
         }
     }
     for (const admin::OfflineRow& machine : sources_.offline()) {
@@ -75,7 +72,7 @@ void EvaluationDriver::ask_balancers(plan::Proposal proposal,
     }
     const auto take = [all](const std::string& name, const Json* body) {
         all->balancers.push_back(read_answer<plan::Evaluation>(body).value_or(
-            unchecked_by(name, "it runs an older version, or does not respond", true)));
+            unchecked_by(name, "it does not respond")));
         all->balancers.back().balancer = name;
     };
     const auto done = [all, reply] { reply->send({.body = json_text(struct_json(*all)) + "\n"}); };

@@ -130,6 +130,7 @@ std::vector<Problem> collect_node_problems(const AdminSources& sources,
         admin::conntrack_problem(read_conntrack_value("count"), read_conntrack_value("max")));
     append_problems(all, damaged_file_problems(sources.damaged_files));
     add_cluster_problems(sources, all);
+    append_problems(all, sources.outdated_nodes());
     if (sources.balancer != nullptr) add_balancer_problems(sources, view, all);
     if (sources.backend != nullptr) append_problems(all, sources.refusals->replaced_guards());
     if (sources.records != nullptr) {

@@ -50,10 +50,9 @@ RecordsDriver::RecordsDriver(boost::asio::io_context& loop, const Parts& parts,
             sync_.handle_request(from);
             run_actions();
         });
-    parts_.calls.serve(news_topic, [this](const auto& from, const Json& body, const auto& reply) {
+    parts_.calls.serve(news_topic, [this](const auto& from, const Json&, const auto& reply) {
         if (const auto number = sync_.handle_news(from)) {
-            const auto news = read_struct<service::RecordsNews>(body);
-            senders_.emplace(*number, Sender{news && news->wants_delivery, reply});
+            senders_.emplace(*number, reply);
         }
         run_actions();
     });
@@ -90,8 +89,9 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
                                                        read_answer<service::NewsAnswer>(body));
             };
             all->push_back(service::pending_delivery(balancer + " has not responded yet."));
-            parts_.calls.call(balancer, news_topic, struct_json(service::RecordsNews{true}),
-                              answered, spread_longest);
+            // Without this member, version 0.5.0 responds only if it serves the records.
+            parts_.calls.call(balancer, news_topic, {{"wants-delivery", true}}, answered,
+                              spread_longest);
         }
     }
     return [all] { return service::combined(*all); };
@@ -173,11 +173,9 @@ void RecordsDriver::run(const service::FetchEnded& end) {
     }
     const auto waiting = senders_.extract(end.number);
     if (waiting.empty() || !end.refused) return;
-    const auto answer = [sender = waiting.mapped(),
+    const auto answer = [reply = waiting.mapped(),
                          refused = *end.refused](const service::Delivery& delivery) {
-        if (sender.wants_delivery || delivery.is_served()) {
-            sender.reply(struct_json(service::NewsAnswer{refused, delivery}));
-        }
+        reply(struct_json(service::NewsAnswer{refused, delivery}));
     };
     parts_.routes == nullptr ? answer({}) : parts_.deliveries->when_settled(answer);
 }

@@ -69,12 +69,6 @@ class RecordsDriver {
     }
 
   private:
-    /// A member that has sent news, and waits for our fetch.
-    struct Sender {
-        bool wants_delivery;
-        runtime::PeerCalls::Reply reply;
-    };
-
     struct Refresh {
         std::set<std::uint64_t> fetches;
         std::function<void()> done;
@@ -90,7 +84,7 @@ class RecordsDriver {
 
     Parts parts_;
     service::RecordsSync sync_;
-    std::map<std::uint64_t, Sender> senders_;  ///< By the number of the fetch.
+    std::map<std::uint64_t, runtime::PeerCalls::Reply> senders_;
     std::vector<Refresh> refreshes_;
     std::uint64_t changes_hash_ = 0;
     std::function<void()> changes_listener_ = [] {};

@@ -145,6 +145,12 @@ SurveyDriver::SurveyDriver(boost::asio::io_context& loop, const std::string& nod
     : self_(node_name),
       session_(std::move(session)),
       survey_(runtime::now(), node_name, runtime::kernel_seed()),
+      versions_(loop,
+                [this](const std::string& member) {
+                    if (session_() == nullptr || member == self_) return;
+                    session_()->send(member, service::encode_survey(service::SurveyQuestion{self_}),
+                                     service::Way::Packet);
+                }),
       timer_(loop, [this](Instant now) {
           survey_.handle_deadline(now);
           run_actions();
@@ -161,8 +167,9 @@ void SurveyDriver::handle_message(const service::SurveyMessage& message) {
     if (const auto* question = std::get_if<service::SurveyQuestion>(&message)) {
         return answer(*question);
     }
-    survey_.handle_answer(runtime::now(), runtime::unix_time(),
-                          std::get<service::SurveyAnswer>(message));
+    const auto& found = std::get<service::SurveyAnswer>(message);
+    versions_.handle_answer(found);
+    survey_.handle_answer(runtime::now(), runtime::unix_time(), found);
     run_actions();
 }
 

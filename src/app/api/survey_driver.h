@@ -13,6 +13,7 @@
 
 #include "admin/views/survey.h"
 #include "app/api/router.h"
+#include "app/api/version_watch.h"
 #include "app/api/views.h"
 #include "app/cluster/session.h"
 #include "runtime/loop/timer.h"
@@ -34,6 +35,7 @@ class SurveyDriver {
     /// `told` is called once, perhaps before this returns. In a small cluster that takes two
     /// seconds if a member does not answer.
     void ask(Told told);
+    [[nodiscard]] VersionWatch& versions() { return versions_; }
 
   private:
     void answer(const service::SurveyQuestion& question);
@@ -49,6 +51,7 @@ class SurveyDriver {
     service::SurveyLimit limit_;
     MemberReadings readings_;
     std::vector<Told> waiting_;
+    VersionWatch versions_;
     runtime::DeadlineTimer timer_;
 };
 

@@ -74,6 +74,8 @@ struct AdminSources {
     };
     admin::EvidenceSource evidence = [](const auto&) { return admin::VisitorEvidence(); };
     std::function<Problem()> alert_problem = [] { return Problem(); };
+    /// See VersionWatch::problems().
+    std::function<std::vector<Problem>()> outdated_nodes = [] { return std::vector<Problem>(); };
     /// See ExposureDriver::problems().
     std::function<std::vector<Problem>()> open_ports = [] { return std::vector<Problem>(); };
     std::function<std::vector<admin::Alert>()> open_port_alerts = [] {

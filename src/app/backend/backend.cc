@@ -93,7 +93,8 @@ void EarlierBalancers::handle_event(const swim::MemberEvent& event) {
     const auto announced = is_gone ? Result<service::Announcement>(service::Announcement{})
                                    : service::decode_metadata(profile.metadata);
     if (!announced || announced->role != service::Role::LoadBalancer ||
-        announced->level >= service::balancer_level) {
+        announced->level >= service::balancer_level ||
+        (announced->acknowledges && !announced->answers_calls)) {
         known_.erase(profile.name);
         return;
     }
@@ -101,10 +102,6 @@ void EarlierBalancers::handle_event(const swim::MemberEvent& event) {
     if (known != known_.end() && known->second == announced->level) return;
     known_.insert_or_assign(profile.name, announced->level);
     report_balancer(profile.name, announced->level);
-}
-
-bool EarlierBalancers::has_level(std::uint64_t level) const {
-    return std::ranges::any_of(known_, [level](const auto& each) { return each.second == level; });
 }
 
 std::vector<std::string> EarlierBalancers::warnings(std::vector<service::Application> applications,
@@ -469,9 +466,7 @@ void Backend::handle_announced(const Bytes& metadata) {
 
 void Backend::handle_event(const swim::MemberEvent& event) {
     expects_balancers_ = !is_balancer_;
-    const bool had_level_1 = has_balancer_of_level_1();
     earlier_balancers_.handle_event(event);
-    if (has_balancer_of_level_1() != had_level_1) announce_soon();
     draining_.handle_event(runtime::now(), event);
     run_actions();
 }

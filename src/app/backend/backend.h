@@ -35,7 +35,7 @@
 namespace scrimp::app {
 
 // Names the balancers that refuse this backend's applications or ignore their options, because they
-// run an earlier version or the original Scrimp LB.
+// run the previous release or the original Scrimp LB.
 
 class EarlierBalancers {
   public:
@@ -47,7 +47,6 @@ class EarlierBalancers {
     /// Each known balancer is named again if it ignores something else than before.
     void set_applications(const std::vector<service::Application>& applications);
     void handle_event(const swim::MemberEvent& event);
-    [[nodiscard]] bool has_level(std::uint64_t level) const;
     /// Returns a line for each balancer that refuses or ignores something of the applications in
     /// `scope`.
     [[nodiscard]] std::vector<std::string> warnings(std::vector<service::Application> applications,
@@ -142,7 +141,6 @@ class Backend {
     /// `weight` restores the configured one. `said` is as in set_maintenance().
     void set_weight(const std::string& application, std::optional<std::uint8_t> weight,
                     const Said& said);
-    [[nodiscard]] bool has_balancer_of_level_1() const { return earlier_balancers_.has_level(1); }
     [[nodiscard]] const EarlierBalancers& earlier_balancers() const { return earlier_balancers_; }
     /// With the address of its device, or with the loopback address at which its check has found
     /// it. The name of a device that uses TLS is kept in Options::tls_name.

@@ -7,12 +7,9 @@
 #include <fmt/format.h>
 
 #include "admin/judgement/site_problems.h"
-#include "base/sorted.h"
 #include "base/strings.h"
-#include "problems/catalogue.h"
 #include "problems/node_kinds.h"
 #include "runtime/host/log.h"
-#include "service/application/options_json.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -26,20 +23,13 @@ constexpr Duration proxy_probe_longest = std::chrono::milliseconds{1500};
 
 /// The applications that the balancer does not route, and those that its proxy does not accept.
 std::vector<service::RefusedApplication> refused_applications(
-    const std::string& balancer, const std::vector<admin::RefusalRow>& refusals,
-    const service::BackendReport& answer) {
+    const std::vector<admin::RefusalRow>& refusals, const service::BackendReport& answer) {
     std::vector<service::RefusedApplication> refused;
     for (const admin::RefusalRow& row : refusals) {
         if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
         refused.push_back({row.application, admin::own_refusal_problem(row)});
     }
-    for (const auto& each : answer.left_out) {
-        refused.push_back(
-            {each.application, each.problem
-                                   ? each.problem
-                                   : problems::from_older_node(
-                                         each.application, balancer + " reports: " + each.reason)});
-    }
+    for (const auto& each : answer.left_out) refused.push_back({each.application, each.problem});
     return refused;
 }
 
@@ -68,12 +58,6 @@ void BalancerReports::remember(const std::vector<admin::OfflineRow>& balancers) 
 }
 
 void BalancerReports::handle_event(const swim::MemberEvent& event) {
-    const swim::Profile& profile = *event.member.profile;
-    older_levels_.erase(profile.name);
-    if (service::answering_balancer(event)) {
-        const std::uint64_t level = service::decode_metadata(profile.metadata)->level;
-        if (level < service::balancer_level) older_levels_[profile.name] = level;
-    }
     deliveries_.handle_event(runtime::now(), event);
     timer_.arm(deliveries_.next_deadline());
 }
@@ -91,12 +75,6 @@ void BalancerReports::handle_announced(const Bytes& metadata,
     timer_.arm(deliveries_.next_deadline());
 }
 
-void BalancerReports::handle_answer(const service::ServingAnswer& answer) {
-    if (answer.member != calls_.self()) return;
-    deliveries_.handle_acknowledged(runtime::now(), answer.balancer, answer.digest);
-    timer_.arm(deliveries_.next_deadline());
-}
-
 service::DeliveryReader BalancerReports::watch(service::DeliveryScope scope, bool is_dry_run) {
     if (is_dry_run) deliveries_.handle_dry_run();
     return [this, is_dry_run, since = runtime::now(), scope = std::move(scope)] {
@@ -110,18 +88,7 @@ service::DeliveryReader BalancerReports::watch(service::DeliveryScope scope, boo
 void BalancerReports::run_actions() {
     deliveries_.handle_deadline(runtime::now());
     while (const auto ask = deliveries_.poll_action()) {
-        switch (ask->way) {
-            case service::AskDelivery::Way::Call:
-                call(*ask);
-                break;
-            case service::AskDelivery::Way::Message:
-                callbacks_.ask(ask->balancer, service::encode_drain(service::ServingQuestion{
-                                                  calls_.self(), ask->digest}));
-                break;
-            case service::AskDelivery::Way::Probe:
-                probe(*ask);
-                break;
-        }
+        ask->way == service::AskDelivery::Way::Call ? call(*ask) : probe(*ask);
     }
     timer_.arm(deliveries_.next_deadline());
 }
@@ -161,34 +128,16 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
         report.refusals.push_back(
             {balancer, each.application, each.reason, each.is_served, each.kind});
     }
-    add_unsupported_options(balancer, report.refusals);
-    for (auto [application, port, problem, reason, is_blocked] : answer.faults) {
-        if (problem.is(problems::unclassified)) problem.cause.insert(0, balancer + " reports: ");
+    for (const auto& [application, port, problem, reason, is_blocked] : answer.faults) {
         report.faults.push_back({balancer, application, port, problem, reason, is_blocked});
     }
     deliveries_.handle_report(runtime::now(), balancer,
                               {.delivery = answer.delivery,
-                               .refused = refused_applications(balancer, report.refusals, answer),
+                               .refused = refused_applications(report.refusals, answer),
                                .has_warnings = !report.refusals.empty() || !report.faults.empty() ||
                                                !report.still_served.empty()});
     // A balancer logs and shows its own refusals already.
     if (balancer != calls_.self()) keep(balancer, std::move(report));
-}
-
-void BalancerReports::add_unsupported_options(const std::string& balancer,
-                                              std::vector<admin::RefusalRow>& refusals) const {
-    const auto level = older_levels_.find(balancer);
-    if (level == older_levels_.end() || refusals.empty()) return;
-    std::map<std::string, std::vector<std::string>> keys;
-    for (const service::Application& each : service::with_paths_apart(callbacks_.applications())) {
-        for (const std::string_view key : service::refused_at_level(level->second, *each.options))
-            keys[lower(each.name.text())].emplace_back(key);
-    }
-    for (admin::RefusalRow& row : refusals) {
-        if (row.is_served || row.kind != service::RefusalKind::Other) continue;
-        row.unsupported_options = keys[lower(row.application)];
-        sort_and_deduplicate(row.unsupported_options);
-    }
 }
 
 void BalancerReports::keep(const std::string& balancer, Report report) {

@@ -20,7 +20,6 @@
 #include "service/queries/backend_report.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/deliveries.h"
-#include "service/queries/drain.h"
 
 namespace scrimp::app {
 
@@ -31,16 +30,10 @@ inline constexpr Duration balancers_awaited_longest = std::chrono::seconds{30};
 class BalancerReports {
   public:
     struct Callbacks {
-        /// Sends a ServingQuestion to a balancer of an earlier version.
-        runtime::PeerCalls::Send ask;
         /// Whether an operator has given the machine up.
         std::function<bool(const std::string& member)> is_forgotten;
         /// Where this machine reaches the proxy of the balancer that announces this address.
         std::function<Endpoint(const Endpoint&)> entrance = [](const Endpoint& at) { return at; };
-        /// Returns this node's applications.
-        std::function<std::vector<service::Application>()> applications = [] {
-            return std::vector<service::Application>();
-        };
     };
 
     /// The arguments must outlive this object.
@@ -54,7 +47,6 @@ class BalancerReports {
     void expect_announcement() { deliveries_.expect_announcement(); }
     void handle_announced(const Bytes& metadata,
                           const std::vector<service::Application>& applications);
-    void handle_answer(const service::ServingAnswer& answer);
 
     /// For a command that begins now: whether all balancers serve this node's announcement.
     /// With `is_dry_run`, they must also be able to confirm the next one.
@@ -87,9 +79,6 @@ class BalancerReports {
     void call(const service::AskDelivery& ask);
     void probe(const service::AskDelivery& ask);
     void take(const std::string& balancer, const service::BackendReport& answer);
-    /// Sets RefusalRow::unsupported_options if the balancer runs an older version.
-    void add_unsupported_options(const std::string& balancer,
-                                 std::vector<admin::RefusalRow>& refusals) const;
     void keep(const std::string& balancer, Report report);
 
     boost::asio::io_context& loop_;
@@ -98,7 +87,6 @@ class BalancerReports {
     Callbacks callbacks_;
     service::Deliveries deliveries_;
     std::map<std::string, Report> reports_;
-    std::map<std::string, std::uint64_t> older_levels_;  ///< Of balancers below our own level.
     std::vector<std::uint16_t> listen_ports_;  ///< Of our applications, also of removed ones.
     std::map<std::string, Probe> probes_;
     runtime::DeadlineTimer timer_;

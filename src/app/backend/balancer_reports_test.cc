@@ -13,19 +13,6 @@
 namespace scrimp::app {
 namespace {
 
-std::vector<service::Application> standby_and_wiki() {
-    const auto application = [](const char* name, bool is_standby) {
-        return service::parse_application({{"name", name},
-                                           {"listen-port", "443"},
-                                           {"application-port", "8080"},
-                                           {"protocol", "http"},
-                                           {"domains", Json::array({"a.example"})},
-                                           {"standby", is_standby}})
-            .value();
-    };
-    return {application("shop", true), application("wiki", false)};
-}
-
 /// The metadata of a balancer that announces `level`.
 Bytes metadata_at_level(std::uint64_t level) {
     return service::pack(R"({"type":"load-balancer","scrimplb":)" + std::to_string(level) + "}");
@@ -57,17 +44,17 @@ struct ReportedBackend {
     boost::asio::io_context loop;
     service::BalancerList balancers{""};
     runtime::PeerCalls calls;
-    BalancerReports reports{
-        loop, balancers, calls, {.ask = {}, .is_forgotten = {}, .applications = standby_and_wiki}};
+    BalancerReports reports{loop, balancers, calls, {.is_forgotten = {}}};
     service::Delivery delivery;
 };
 
 TEST(BalancerReports, keeps_a_fault_that_is_not_ascii_and_escapes_control_characters) {
     const ReportedBackend backend(Json::parse(
-        R"({"faults": [{"application": "shop", "fault": "cannot load /etc/büro.pem\u001b"}]})"));
+        R"({"faults": [{"application": "shop", "problem":
+            {"code": "new", "cause": "cannot load /etc/büro.pem\u001b", "fix": ""}}]})"));
     ASSERT_EQ(backend.reports.faults().size(), 1U);
     EXPECT_EQ(unescaped(backend.reports.faults()[0].problem.cause),
-              "lb reports: cannot load /etc/büro.pem\\x1b");
+              "cannot load /etc/büro.pem\\x1b");
 }
 
 TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
@@ -81,15 +68,12 @@ TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
     EXPECT_NE(backend.delivery.problem.cause.find("wiki"), std::string::npos);
 }
 
-TEST(BalancerReports, asks_for_the_upgrade_of_a_balancer_that_is_too_old_for_an_option) {
-    const ReportedBackend backend(Json::parse(R"({"refusals": [
-        {"application": "shop", "reason": "redirects: must be an object with 'from' and 'to'"},
-        {"application": "wiki", "reason": "application-port: is reserved"}]})"),
-                                  5);
+TEST(BalancerReports, asks_for_the_upgrade_of_a_balancer_before_the_previous_release) {
+    const ReportedBackend backend(Json::object(), service::balancer_level_min - 1);
+    EXPECT_EQ(backend.delivery.state, service::Delivery::State::Stuck);
     EXPECT_EQ(backend.delivery.problem.text(),
-              "lb rejects shop on this machine, because lb runs an older version of Scrimp LB that "
-              "does not support `standby`. Upgrade Scrimp LB on lb.");
-    EXPECT_TRUE(backend.reports.refusals().at(1).unsupported_options.empty());
+              "lb runs a version of Scrimp LB before 0.5.0. Upgrade Scrimp LB on lb.");
+    EXPECT_EQ(backend.reports.delivery_problems(), std::vector{backend.delivery.problem});
 }
 
 }  // namespace

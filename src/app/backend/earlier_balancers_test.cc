@@ -20,8 +20,7 @@ service::Application shop(const service::Options& options) {
             .options = service::SharedOptions(options)};
 }
 
-const service::Options with_policy{.response_headers = {{"csp", std::string(501, 'a')}},
-                                   .hsts = false};
+const service::Options with_policy{.hsts = false, .auth_check = "/a"};
 
 class EarlierBalancersTest : public testing::Test {
   protected:
@@ -39,32 +38,31 @@ class EarlierBalancersTest : public testing::Test {
 };
 
 TEST_F(EarlierBalancersTest, are_named_with_what_they_ignore) {
-    meet("new", R"({"type":"load-balancer","scrimplb":2})");
+    meet("new", R"({"type":"load-balancer","scrimplb":9})");
     meet("b2", R"({"type":"backend"})");
     EXPECT_EQ(take(), Texts{});
-    meet("old", R"({"type":"load-balancer","scrimplb":1})");
+    meet("old", R"({"type":"load-balancer","scrimplb":8})");
     EXPECT_EQ(take(), Texts{"the balancer old runs an earlier version and ignores options of "
-                            "'shop' (response-headers of over 500 characters); install this "
-                            "version there"});
+                            "'shop' (auth-check); install this version there"});
     meet("go", R"({"type":"load-balancer"})");
     EXPECT_EQ(take(), Texts{"the balancer go runs the original Scrimp LB and ignores options of "
-                            "'shop' (response-headers, hsts); install this version there"});
+                            "'shop' (hsts, auth-check); install this version there"});
 }
 
 TEST_F(EarlierBalancersTest, have_warnings_for_commands_until_they_are_upgraded) {
-    meet("old", R"({"type":"load-balancer","scrimplb":1})");
+    meet("old", R"({"type":"load-balancer","scrimplb":8})");
     const std::vector changed = {shop(with_policy)};
     EXPECT_EQ(balancers_.warnings(changed).size(), 1U);
     EXPECT_EQ(balancers_.warnings(changed), take());
     EXPECT_EQ(balancers_.warnings({shop({})}), Texts{});
     EXPECT_EQ(balancers_.warnings(changed, Texts{"shop"}).size(), 1U);
     EXPECT_EQ(balancers_.warnings(changed, Texts{"blog"}), Texts{});
-    meet("old", R"({"type":"load-balancer","scrimplb":2})");
+    meet("old", R"({"type":"load-balancer","scrimplb":9})");
     EXPECT_EQ(balancers_.warnings(changed), Texts{});
 }
 
 TEST_F(EarlierBalancersTest, are_named_once_until_something_changes) {
-    const std::string old = R"({"type":"load-balancer","scrimplb":1})";
+    const std::string old = R"({"type":"load-balancer","scrimplb":8})";
     meet("old", old);
     meet("old", old, swim::Change::Suspected);
     EXPECT_EQ(take().size(), 1U);

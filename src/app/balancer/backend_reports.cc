@@ -31,12 +31,11 @@ BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliv
                 });
     calls.serve(service::refusals_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
-                    if (!routes_.registry().knows(from)) return;
+                    const auto request = read_struct<service::ReportRequest>(body);
+                    if (!request || !routes_.registry().knows(from)) return;
                     asked_(from);
                     service::BackendReport report = refusals_of(from);
-                    if (const auto request = read_struct<service::ReportRequest>(body)) {
-                        add_delivery(from, *request, report);
-                    }
+                    add_delivery(from, *request, report);
                     reply(struct_json(std::move(report)));
                 });
     routes.set_refused(
@@ -51,8 +50,7 @@ BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliv
 
 void BackendReports::add_delivery(const std::string& member, const service::ReportRequest& request,
                                   service::BackendReport& report) {
-    const auto digest = service::parse_digest(request.digest);
-    if (!digest) return;
+    const auto digest = service::parse_digest(request.digest).value_or(service::ListDigest());
     for (const proxy::LeftOut& out : proxy_.left_out()) {
         const auto is_it = [&out](const service::Application& each) {
             return each.listen_port == out.listen_port &&
@@ -60,14 +58,14 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
         };
         if (std::ranges::none_of(routes_.registry().applications_of(member), is_it)) continue;
         const Problem problem = admin::left_out_problem(admin::left_out_row(out), proxy_.name());
-        report.left_out.push_back({out.application, problem.legacy_text(), problem});
+        report.left_out.push_back({out.application, problem});
     }
     if (request.is_new_command) {
         // The operator may have removed the cause on the balancer, and repeats the command.
         if (!report.left_out.empty()) proxy_.recheck();
         deliveries_.retry();
     }
-    report.delivery = responder_.answer(member, *digest, request.is_new_command);
+    report.delivery = responder_.answer(member, digest, request.is_new_command);
 }
 
 void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& statuses) {

@@ -33,8 +33,7 @@ static void visit_fields(StructFields& json, ForeignSite& site) {
 namespace scrimp::app {
 namespace {
 
-/// The helper's response to ActivationVerb::Limit. Older versions use only the first two members,
-/// and join them with a semicolon.
+/// The helper's response to ActivationVerb::Limit.
 struct ReachedLimit {
     std::string reason;  ///< The cause without its full stop.
     std::string remedy;

@@ -30,11 +30,11 @@ struct Grant {
     Json settings = Json::object();
     /// The keys of load-balancer-config with which that balancer restricts access.
     std::vector<std::string> guards{};
-    std::string seen_at{};  ///< The address from which the request came; earlier versions omit it.
+    std::string seen_at{};  ///< The address from which the request came.
     std::optional<service::TunnelOffer> tunnel{};
-    std::vector<service::UsedName> names{};  ///< Earlier versions omit them.
-    Endpoint answered_at{};                  ///< The address to which it went. It is not sent.
-    Json site_guards{};  ///< See service::portable_guards(). Earlier versions omit them.
+    std::vector<service::UsedName> names{};
+    Endpoint answered_at{};  ///< The address to which it went. It is not sent.
+    Json site_guards{};      ///< See service::portable_guards().
 };
 
 /// `balancers`: where the living ones are reached, this one first. If `names` are too many

@@ -13,7 +13,7 @@
 namespace scrimp::app {
 
 /// Saves the guards of the node at `socket`, or removes the file if there are none. Changes nothing
-/// if the node is stopped, runs an older version, or could not read the file.
+/// if the node is stopped, runs version 0.5.0, or could not read the file.
 [[nodiscard]] Result<void> save_container_guards(const std::string& socket,
                                                  const std::string& directory);
 

@@ -30,7 +30,6 @@ Result<bool> Announcer::update(const Config& live, const Backend* backend,
             : make_announcement(encoded_, live,
                                 {.conditions = backend->announced_conditions(),
                                  .hidden = hide_from_go_balancers(live, *backend),
-                                 .has_level_1 = backend->has_balancer_of_level_1(),
                                  .changes = changes},
                                 backend->weights(),
                                 with_addresses(*backend, config_.load_balancer, tunnel_));

@@ -146,6 +146,7 @@ AdminSources RunningNode::admin_sources() {
             },
         .evidence = [this](const auto& status) { return balancing_.visits->evidence(status); },
         .alert_problem = [this] { return api_.alerts->problem(); },
+        .outdated_nodes = [this] { return peers_.survey.versions().problems(); },
         .open_ports = [this] { return api_.exposure->problems(); },
         .open_port_alerts = [this] { return api_.exposure->alerts(); }};
 }

@@ -192,6 +192,7 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
 void RunningNode::answer_invitations() {
     balancing_.names = std::make_unique<UsedNames>();
     members_.subscribe([this](const auto& event) { balancing_.names->handle_event(event); });
+    members_.subscribe([this](const auto& event) { peers_.survey.versions().handle_event(event); });
     const auto protocol = invitation_protocol(live_, budget_, [this](const Endpoint& from) {
         std::vector<Endpoint> addresses{endpoint()};
         for (const auto& other : session()->balancers()) addresses.push_back(other->endpoint);
@@ -221,10 +222,8 @@ void RunningNode::start_backend() {
     const auto entrance = [this](const Endpoint& announced) {
         return tunnel() ? tunnel()->entrance_of(announced) : announced;
     };
-    const auto applications = [this] { return backend()->applications(); };
     serving_.refusals = std::make_unique<BalancerReports>(
-        loop_, peers_.balancers, peers_.calls,
-        BalancerReports::Callbacks{ask, is_forgotten, entrance, applications});
+        loop_, peers_.balancers, peers_.calls, BalancerReports::Callbacks{is_forgotten, entrance});
     serving_.backend = std::make_unique<Backend>(
         loop_, files_, config_, Backend::Callbacks{.announce = [this] { announce(); }, .ask = ask});
     members_.subscribe([this](const auto& event) {
@@ -358,7 +357,6 @@ void RunningNode::handle_drain(const service::DrainMessage& message) {
     if (asked && balancing_.drain_responder) balancing_.drain_responder->handle_question(*asked);
     if (asked || !backend()) return;
     backend()->handle_answer(std::get<service::ServingAnswer>(message));
-    serving_.refusals->handle_answer(std::get<service::ServingAnswer>(message));
 }
 
 void RunningNode::handle_joined(const swim::JoinFinished& join) {

@@ -79,10 +79,6 @@ void take_status(const admin::StatusAnswer& status, DoctorContext& context) {
     node.version = status.version;
     node.problems = status.problems;
     context.tunnel = status.tunnel;
-    if (!node.problems.empty()) return;
-    for (const std::string& text : status.warnings) {
-        node.problems.push_back({problems::from_older_node("", text)});
-    }
 }
 
 void collect_node_facts(DoctorContext& context) {
@@ -99,9 +95,9 @@ void collect_node_facts(DoctorContext& context) {
             context.reach = parse_struct<admin::CheckResults>(results).value_or(context.reach);
             return node.view<admin::StatusAnswer>("/v1/status");
         });
-    status
-        ? take_status(*status, context)
-        : context.node.problems.push_back({problems::from_older_node("", status.error().message)});
+    status ? take_status(*status, context)
+           : context.node.problems.push_back(
+                 {{&problems::unclassified, "", as_sentence(status.error().message)}});
     const auto all = node.view<admin::MembersAnswer>("/v1/members");
     if (!all) return;
     for (const admin::MemberRow& member : all->members) {

@@ -1,7 +1,7 @@
 // Runs the visits of admin::VisitWatch on a balancer.
 //
 // Only a backend knows whether a site has `health-check false`, so it is asked before each visit.
-// A backend of an earlier version does not respond, and is therefore not visited.
+// A backend that runs the Go program does not respond, and is therefore not visited.
 #pragma once
 
 #include <functional>

@@ -190,8 +190,6 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     if (review.access.empty() && command.dry_run) command.report("access", "does not change");
     for (const std::string& line : review.unchecked) command.report("unchecked", line);
     if (site.command.set.empty() && site.command.imposed.empty()) return reviewed;
-    for (const std::string& line : plan::older_balancer_warnings(reviewed.evaluations))
-        command.report("note", line);
     if (!machine.recorded && node.is_running()) {
         CommandOptions::warn(
             "this command changes only this machine's file, because the node cannot share the "

@@ -36,10 +36,8 @@ plan::ApplyPlan apply_plan_for(const SiteCommand& site, bool switches_target,
     if (command.print_only) plan.mode = plan::ApplyMode::Print;
     const service::SiteMemory& known = site.machine.facts.changes;
     plan.records_changes = site.machine.recorded.has_value();
-    plan.needs_each_backend =
-        site.reviewed.command.set.empty() && site.reviewed.command.imposed.empty();
-    plan.needs_each_backend |=
-        !plan.records_changes || !plan::older_balancer_warnings(site.reviewed.evaluations).empty();
+    plan.needs_each_backend = !plan.records_changes || (site.reviewed.command.set.empty() &&
+                                                        site.reviewed.command.imposed.empty());
     service::SiteMemory planned = known;
     planned.merge(site.reviewed.changes);
     for (const SiteChange& change : site.changes) {
@@ -255,12 +253,6 @@ class SiteDriver {
     [[nodiscard]] Result<std::vector<admin::SiteReport>> reports() const {
         if (!command_.dry_run)
             return ask_balancers(node_.client, site_.domain, site_.application->listen_port);
-        for (const plan::Evaluation& each : site_.reviewed.evaluations.balancers) {
-            if (each.has_prediction || each.balancer.empty() || !each.unchecked.empty()) continue;
-            command_.report("unchecked",
-                            "whether " + each.balancer +
-                                " applies these options, because it runs an older version");
-        }
         return predicted_reports(site_.reviewed.evaluations);
     }
 

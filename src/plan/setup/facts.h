@@ -81,7 +81,7 @@ struct NameFacts {
     std::string generated{};  ///< The name that has replaced the host name. Empty if none has.
     /// Returns a new name for the machine at `address`, whose name `taken` is in use.
     std::function<std::string(const std::string& taken, const Endpoint& address)> generate{};
-    /// Empty if no balancer was asked, or if the balancer runs an older version.
+    /// Empty if no balancer was asked.
     std::vector<service::UsedName> used{};
     std::string replace_answer{};  ///< See replace_question().
 };

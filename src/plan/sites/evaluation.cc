@@ -134,10 +134,7 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
                     const Proposal& proposal) {
     const std::span<const service::Application> current = registry.announced_by(member);
     const auto before = registry.simulate(member, {current.begin(), current.end()});
-    if (!before) {
-        return {.unchecked = "it does not know this machine's applications yet",
-                .applies_changes = true};
-    }
+    if (!before) return {.unchecked = "it does not know this machine's applications yet"};
     std::vector<service::FileValue> replaced = before->values_replaced_by(proposal.changes);
     std::vector<service::OptionChange> changes = proposal.changes;
     for (service::OptionChange& each : changes) {
@@ -152,7 +149,6 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
     Evaluation evaluation =
         compare_views({service::RouteIndex(table_before), before->backends()},
                       {service::RouteIndex(table_after), after->backends()}, name, proposal);
-    evaluation.applies_changes = true;
     evaluation.replaced = std::move(replaced);
     evaluation.ended = ending_sites(*before, *after);
     evaluation.dependents = dependent_sites(table_after, proposal);

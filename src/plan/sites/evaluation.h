@@ -77,7 +77,7 @@ struct Bypass {
 struct Rejection {
     std::string application{};
     std::string reason{};
-    service::RefusalKind kind = service::RefusalKind::Other;  ///< Not sent.
+    service::RefusalKind kind = service::RefusalKind::Other;  ///< Version 0.5.0 does not send it.
     bool is_old = false;  ///< The application is also rejected without the change.
 };
 
@@ -104,11 +104,10 @@ struct Evaluation {
     std::vector<LostLogin> lost_logins{};
     std::vector<ServedSite> served{};
     std::string unchecked{};  ///< If not empty: why the evaluation is missing or incomplete.
-    /// True if the next two members are set. Versions before 0.4 ignore Proposal::listen_port.
+    /// True if the next two members are set.
     bool has_prediction = false;
     std::vector<service::OverruledOption> overruled{};
     std::vector<std::string> closed{};
-    bool applies_changes = false;  ///< Versions before 0.4 do not, and omit the following members.
     std::set<service::SiteKey> ended{};  ///< The sites with changes that no machine has afterwards.
     std::vector<Bypass> neighbors{};     ///< See find_neighbors().
     /// The first login_sites() that use a proposed application for authentication.

@@ -64,6 +64,7 @@ static void visit_fields(StructFields& json, Rejection& rejection) {
     json.required("application", rejection.application);
     json.required("reason", rejection.reason, any_text);
     json.unless_empty("old", rejection.is_old);
+    json.named("kind", rejection.kind, service::RefusalKind::MissingLogin);
     rejection.reason = printable_message(rejection.reason, evaluated_sentence.chars);
 }
 
@@ -88,7 +89,8 @@ void visit_fields(StructFields& json, Evaluation& evaluation) {
     json.unless_empty("predicted", evaluation.has_prediction);
     json.unless_empty("overruled", evaluation.overruled, evaluated_list);
     json.unless_empty("closed", evaluation.closed, evaluated_list);
-    json.unless_empty("applies_changes", evaluation.applies_changes);
+    bool applies_changes = true;  // Without it, version 0.5.0 warns about an old balancer.
+    json.unless_empty("applies_changes", applies_changes);
     json.unless_empty("ended", evaluation.ended, evaluated_list);
     json.unless_empty("neighbors", evaluation.neighbors, evaluated_list);
     visit_applications(json, "dependents", evaluation.dependents, false);

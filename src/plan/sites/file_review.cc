@@ -45,15 +45,13 @@ FileReview review_files(const Evaluations& evaluations, const std::set<std::stri
     Evaluations judged = evaluations;
     std::set<std::string> outages;
     for (Evaluation& evaluation : judged.balancers) {
-        const bool is_older = !evaluation.balancer.empty() && !evaluation.applies_changes;
         for (AccessChange& change : evaluation.changes) {
-            if (!change.loses_guard && !is_older) change.weakened.clear();
+            if (!change.loses_guard) change.weakened.clear();
             if (change.closes) outages.insert(change.site.label + " would return 503");
         }
         std::erase_if(evaluation.rejections, [&installed](const Rejection& each) {
-            return each.is_old ||
-                   (each.application.empty() ? installed.empty()
-                                             : !installed.contains(lower(each.application)));
+            return each.kind == service::RefusalKind::MissingLogin &&
+                   (each.is_old || !installed.contains(lower(each.application)));
         });
     }
     Review review = review_plan({}, judged);

@@ -22,8 +22,9 @@ struct FileReview {
 [[nodiscard]] Proposal replacing(const std::vector<service::Application>& before,
                                  const std::vector<service::Application>& after);
 
-/// A file may give a guard another value, but must not remove it or open a way around it. A
-/// rejection is an outage only if it is new, and its application is among the `installed` names.
+/// A file may give a guard another value, but must not remove it or open a way around it. Every
+/// rejection is an outage, except that a later file may add an authentication service. That
+/// exception does not apply to a site that is served now under one of the `installed` names.
 [[nodiscard]] FileReview review_files(const Evaluations& evaluations,
                                       const std::set<std::string>& installed = {});
 

@@ -200,24 +200,11 @@ Result<std::optional<Question>> decide(SiteVerb verb, const Review& review,
 std::optional<std::vector<service::SiteKey>> ended_sites(const Evaluations& evaluations) {
     std::optional<std::vector<service::SiteKey>> ended;
     for (const Evaluation& each : evaluations.balancers) {
-        if (!each.applies_changes || !each.unchecked.empty()) continue;
+        if (each.balancer.empty() || !each.unchecked.empty()) continue;
         if (!ended) ended.emplace(each.ended.begin(), each.ended.end());
         std::erase_if(*ended, [&each](const auto& site) { return !each.ended.contains(site); });
     }
     return ended;
-}
-
-std::vector<std::string> older_balancer_warnings(const Evaluations& evaluations) {
-    std::vector<std::string> warnings;
-    for (const Evaluation& each : evaluations.balancers) {
-        if (each.balancer.empty() || each.applies_changes) continue;
-        warnings.push_back(
-            fmt::format("{0} {1} an older version, where another backend can override this change "
-                        "or bring back the previous value. Repeat the command on every backend of "
-                        "the site, or upgrade {0}",
-                        each.balancer, each.unchecked.empty() ? "runs" : "may run"));
-    }
-    return warnings;
 }
 
 std::string remaining_servers(const service::Site& site, const Evaluations& evaluations) {

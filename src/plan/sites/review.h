@@ -68,7 +68,4 @@ struct Question {
 [[nodiscard]] std::optional<std::vector<service::SiteKey>> ended_sites(
     const Evaluations& evaluations);
 
-/// Returns what `set` cannot guarantee, for each balancer that only merges the backends' files.
-[[nodiscard]] std::vector<std::string> older_balancer_warnings(const Evaluations& evaluations);
-
 }  // namespace scrimp::plan

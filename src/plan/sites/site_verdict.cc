@@ -24,8 +24,6 @@ admin::SiteCertificate certificate_at(const service::Application& application,
     for (const admin::SiteApplication& each : balancer.report.applications) {
         if (application.name.folded() == lower(each.name)) certificate = each.certificate;
     }
-    if (!certificate.problem && !certificate.gap.empty())
-        certificate.problem = problems::from_older_node("", "The certificate " + certificate.gap);
     return certificate;
 }
 

@@ -3,7 +3,7 @@
 //
 //   "scrimp_" and in hexadecimal: version | id | expiry | secret | count | addresses | checksum
 //
-// A DNS name may follow as length | name | checksum. Versions up to 0.2 ignore it.
+// A DNS name may follow as length | name | checksum.
 //
 // The secret is derived from the key that encrypts gossip, the id and the expiry. So every balancer
 // can derive it again and stores nothing, and a rotation of the key revokes all invitations.

@@ -98,7 +98,7 @@ struct Condition {
 inline constexpr std::chrono::seconds hold_longest = std::chrono::minutes{5};
 
 /// The condition of an application that `scrimplb deploy` is restarting. A request may wait for it
-/// for `hold`. Earlier versions treat it as an ordinary drain.
+/// for `hold`.
 [[nodiscard]] Condition deploying_condition(Duration hold);
 /// Whether a deployment has drained the application, which is therefore expected back soon.
 [[nodiscard]] bool is_deploying(const Condition& condition);

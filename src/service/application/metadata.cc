@@ -12,7 +12,7 @@
 //    "permit":"…"}
 //   {"type":"load-balancer","scrimplb":9}
 //
-// A balancer may have applications, too. Earlier versions and the original ignore them there.
+// A balancer may have applications, too. The original ignores them there.
 //
 // Metadata of peers is untrusted: it is inflated within a limit and parsed strictly. An invalid
 // application does not affect the others.
@@ -80,8 +80,7 @@ bool is_sorted_and_unique(const std::vector<Application>& applications) {
            applications.end();
 }
 
-/// The entry that stands for the applications of a file that cannot be read. Earlier versions
-/// refuse it, and withdraw nothing because of its name.
+/// The entry that stands for the applications of a file that cannot be read.
 constexpr std::string_view partial_entry = R"({"name":"others","unreadable":true})";
 
 }  // namespace
@@ -305,7 +304,6 @@ AnnouncementExtras in_order(const AnnouncementExtras& remarks) {
             remarks.acknowledges,
             remarks.hidden,
             remarks.is_partial,
-            remarks.has_level_1,
             remarks.changes};
 }
 
@@ -460,11 +458,9 @@ Result<EncodedMetadata> encode_metadata(Role role, const std::vector<Application
         return fail("has " + std::to_string(count) + " applications, at most " +
                     std::to_string(applications_max) + " are allowed; spread them over more nodes");
     }
-    const auto is_guarded = [](const Application& each) { return has_guard(*each.options); };
-    const bool needs_list = remarks.has_level_1 && std::ranges::any_of(applications, is_guarded);
     std::string list = render_list(all, ordered.conditions, ordered.is_partial);
     Packer packer;
-    if (!needs_list && list.size() <= metadata_inflated_bytes_max) {
+    if (list.size() <= metadata_inflated_bytes_max) {
         if (auto bytes = packer.pack(render(role, sorted, ordered, std::nullopt)))
             return EncodedMetadata{*std::move(bytes), std::nullopt, sorted.healthy.size()};
     }
@@ -531,7 +527,7 @@ Result<Announcement> parse_announcement(std::string_view text) {
             ours != nullptr && ours->is_number_unsigned() ? ours->get<std::uint64_t>() : 0;
         announcement.level = level;
         announcement.acknowledges = level >= 1;
-        announcement.answers_calls = level >= 3;
+        announcement.answers_calls = level >= balancer_level_min;
     }
     if (announcement.role != Role::Backend && !announcement.acknowledges) return announcement;
     std::size_t shown = 0;

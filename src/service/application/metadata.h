@@ -96,7 +96,7 @@ struct Announcement {
     std::string permit{};     ///< As received, at most permit_bytes_max; not verified.
     /// A balancer that answers draining backends (service/queries/drain.h).
     bool acknowledges = false;
-    bool answers_calls = false;  ///< A balancer of level 3 or above.
+    bool answers_calls = false;  ///< A balancer of at least balancer_level_min.
     std::uint64_t level = 0;     ///< Of a balancer; 0: it runs the original.
     std::string changes{};       ///< The digest of the member's option changes, if it has any.
     friend bool operator==(const Announcement&, const Announcement&) = default;
@@ -117,9 +117,11 @@ inline constexpr std::size_t rejections_max = 16;
 /// Leaves space for some applications beside a permit.
 inline constexpr std::size_t permit_bytes_max = 400;
 
-/// The value of "scrimplb" in a balancer's announcement. At level 1 it answers draining backends,
-/// and at level 3 calls (service/queries/calls.h). Each option's row has the level that knows it.
+/// The value of "scrimplb" in a balancer's announcement. Each option's row has the first level that
+/// supports it. The Go program has level 0.
 inline constexpr std::uint64_t balancer_level = 9;
+/// The level of version 0.5.0. Balancers between this level and 0 must be upgraded.
+inline constexpr std::uint64_t balancer_level_min = 8;
 
 /// What a node announces beside its role and its applications.
 struct AnnouncementExtras {
@@ -130,9 +132,6 @@ struct AnnouncementExtras {
     std::vector<Name> hidden{};
     /// A file of applications cannot be read, so an application that is missing is not withdrawn.
     bool is_partial = false;
-    /// Balancers of level 1 refuse a healthy application that those of the original do not see. So
-    /// with a guard they must ask for the whole list, as if it were too long.
-    bool has_level_1 = false;
     std::string changes{};  ///< See Announcement::changes.
     friend bool operator==(const AnnouncementExtras&, const AnnouncementExtras&) = default;
 };

@@ -35,8 +35,7 @@ const Value& value_of(const std::optional<Value>& member) {
     return *member;
 }
 
-/// Longer values are announced under this key.
-constexpr std::size_t value_chars_at_level_1 = 500;
+/// Version 0.5.0 announces and stores long values of `response-headers` under this key.
 constexpr std::string_view long_headers_key = "long-response-headers";
 constexpr std::string_view tls_name_key = "tls-name";
 
@@ -48,44 +47,26 @@ bool has_effect(const Row& row, const Options& options) {
     return row.codec.read(*parse_json(row.default_json)) != value_of(options.*row.member);
 }
 
-/// A mark is the first entry of a list, and balancers below its level cannot read it. These are the
-/// levels for the lists that can have one. Level 1 needs no mark.
-struct LevelMarks {
-    std::uint64_t deny = 1;
-    std::uint64_t redirects = 1;
-    std::uint64_t cors_origins = 1;
-
-    [[nodiscard]] std::uint64_t of(std::string_view key) const {
-        if (key == option_key::deny) return deny;
-        if (key == option_key::cors_origins) return cors_origins;
-        return key == option_key::redirects ? redirects : 1;
-    }
+/// A balancer ignores unknown keys, so an option that it must not ignore needs a mark. That is the
+/// first entry of a list, which only balancers of the mark's level can read.
+struct LevelMark {
+    std::string_view key{};  ///< Empty if no mark is needed.
+    std::uint64_t level = 0;
 };
 constexpr std::string_view mark_prefix = "needs-a-later-scrimplb-";
-/// A balancer of level 1 routes one application of a name, and would serve a guarded path with the
-/// site around it. This is the first level that reads marks.
+/// The first level that applies `path-options`.
 constexpr std::uint64_t guarded_path_level = 4;
-/// The first level that reads `cors-origins`. Such a balancer quotes the mark in its error for that
-/// list, whereas its error for `redirects` gives no hint that it is too old.
-constexpr std::uint64_t cors_origins_level = 5;
 
-/// An earlier balancer that cannot read `deny` also keeps the site closed for backends without the
-/// guard. That must not happen to the primary of a standby, so the mark of a standby is never
-/// there.
-LevelMarks marks_of(const Options& options) {
+/// A balancer that cannot read `deny` also closes the site for backends without the guard, so only
+/// the mark of a guard is in that list.
+LevelMark mark_of(const Options& options) {
     std::uint64_t level = options.has_guarded_path ? guarded_path_level : 1;
-    LevelMarks marks;
     for_each_option([&](const auto& row) {
-        std::uint64_t& raised = row.key == option_key::standby ? marks.redirects : level;
-        if (row.is_essential && row.since.level > raised && has_effect(row, options)) {
-            raised = row.since.level;
-        }
+        if (row.is_essential && row.since.level > level && has_effect(row, options))
+            level = row.since.level;
     });
-    std::uint64_t& marked = guard_level(options) > 1 ? marks.deny : marks.redirects;
-    marked = std::max(marked, level);
-    if (marks.redirects > cors_origins_level)
-        marks.cors_origins = std::exchange(marks.redirects, cors_origins_level);
-    return marks;
+    if (level == 1) return {};
+    return {guard_level(options) > 1 ? option_key::deny : option_key::redirects, level};
 }
 
 /// The level in the mark of a list; nothing if the value has no mark.
@@ -104,10 +85,6 @@ std::optional<Json> unmarked(const Json& value) {
     return rest;
 }
 
-bool is_long(const Header& header) {
-    return header.value.size() > value_chars_at_level_1;
-}
-
 /// Adds the headers that are announced apart.
 Result<void> read_long_headers(const Json& object, std::vector<Header>& headers) {
     const Json* const value = find_member(object, long_headers_key);
@@ -122,27 +99,21 @@ Result<void> read_long_headers(const Json& object, std::vector<Header>& headers)
     return fail("more than " + std::to_string(headers_max) + " headers in all");
 }
 
-/// `,"key":value` for each option that is set, and for `long_headers` unless there are none.
-std::string members_text(const Options& options, const std::vector<Header>& long_headers,
-                         const LevelMarks& marks) {
+/// `,"key":value` for each option that is set.
+std::string members_text(const Options& options, const LevelMark& mark) {
     JsonWriter json;
     json.begin_object();
     for_each_option([&](const auto& row) {
         const auto& member = options.*row.member;
-        const std::uint64_t level = marks.of(row.key);
-        if (!row.is_set(options) && level == 1) return;
+        if (!row.is_set(options) && row.key != mark.key) return;
         json.key(row.key);
-        if (level == 1) return row.codec.write(json, value_of(member));
+        if (row.key != mark.key) return row.codec.write(json, value_of(member));
         JsonWriter list;
         row.codec.write(list, value_of(member));
-        json.raw("[" + json_string(std::string(mark_prefix) + std::to_string(level)) +
+        json.raw("[" + json_string(std::string(mark_prefix) + std::to_string(mark.level)) +
                  (row.is_set(options) ? "," : "") +
                  std::move(list).take_without_newline().substr(1));
     });
-    if (!long_headers.empty()) {
-        json.key(long_headers_key);
-        codec::response_headers.write(json, long_headers);
-    }
     if (!options.tls_name.empty()) json.field(tls_name_key, options.tls_name);
     json.end_object();
     const std::string object = std::move(json).take();
@@ -262,18 +233,11 @@ Result<void> spell_options(Json& object) {
 }
 
 std::string render_options(const Options& options) {
-    return members_text(options, {}, {});
+    return members_text(options, {});
 }
 
 std::string render_announced_options(const Options& options) {
-    if (std::ranges::none_of(options.response_headers, is_long)) {
-        return members_text(options, {}, marks_of(options));
-    }
-    Options early = options;
-    std::erase_if(early.response_headers, is_long);
-    std::vector<Header> late = options.response_headers;
-    std::erase_if(late, std::not_fn(is_long));
-    return members_text(early, late, marks_of(options));
+    return members_text(options, mark_of(options));
 }
 
 std::vector<std::string_view> refused_at_level(std::uint64_t level, const Options& options) {
@@ -289,10 +253,6 @@ std::vector<std::string_view> refused_at_level(std::uint64_t level, const Option
 std::vector<std::string> ignored_at_level(std::uint64_t level, const Options& options) {
     std::vector<std::string> ignored;
     if (!refused_at_level(level, options).empty()) return ignored;
-    if (level == 1 && std::ranges::any_of(options.response_headers, is_long)) {
-        ignored.push_back(std::string(option_key::response_headers) + " of over " +
-                          std::to_string(value_chars_at_level_1) + " characters");
-    }
     for_each_option([&](const auto& row) {
         // The original has other defaults.
         const bool matters = level == 0 ? row.is_set(options) : has_effect(row, options);

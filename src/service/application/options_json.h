@@ -47,16 +47,8 @@ inline constexpr std::string_view label_key = "label";
 /// it back.
 [[nodiscard]] std::string render_options(const Options& options);
 
-// Earlier versions
-//
-// A balancer ignores keys that it does not know, but refuses an application with a value that it
-// cannot read. So an announcement has values that balancers of level 1 refuse under a key of their
-// own (service/application/metadata.h).
-
-// With some options an earlier balancer must not serve the application at all. So their
-// announcement has an entry in a list that only balancers of their level can read.
-
-/// The options as they are announced. parse_options() reads them back.
+/// The options as they are announced. If a balancer must not ignore one of them, they contain a
+/// mark for which an older balancer rejects the application. parse_options() reads them back.
 [[nodiscard]] std::string render_announced_options(const Options& options);
 /// The keys for which a balancer of this level does not serve the application. 0: the original.
 [[nodiscard]] std::vector<std::string_view> refused_at_level(std::uint64_t level,

@@ -90,21 +90,18 @@ TEST(Options, are_written_as_they_are_read) {
     EXPECT_EQ(*parse_options(object_of("")), Options{});
 }
 
-TEST(Options, with_long_values_are_announced_apart_for_balancers_that_refuse_them) {
+TEST(Options, may_have_long_values_which_the_previous_release_announces_apart) {
     const std::string policy(response_value_chars_max, 'x');
     const std::string headers =
         R"("a":"b","content-security-policy":")" + policy + R"(","x-frame-options":null)";
     const Application application = shop(R"(,"response-headers":{)" + headers + "}");
     const std::string list = render_list({application});
-    EXPECT_NE(list.find(R"(,"response-headers":{"a":"b","x-frame-options":null},)"
-                        R"("long-response-headers":{"content-security-policy":"x)"),
-              std::string::npos)
-        << list;
+    EXPECT_EQ(shop(R"(,"response-headers":{"a":"b","x-frame-options":null},)"
+                   R"("long-response-headers":{"content-security-policy":")" +
+                   policy + "\"}"),
+              application);
     EXPECT_EQ(parse_list(list)->applications, std::vector{application});
     EXPECT_EQ(render_options(*application.options), R"(,"response-headers":{)" + headers + "}");
-    EXPECT_EQ(ignored_at_level(1, *application.options),
-              std::vector<std::string>{"response-headers of over 500 characters"});
-    EXPECT_TRUE(ignored_at_level(1, *shop(R"(,"response-headers":{"a":"b"})").options).empty());
     EXPECT_NE(refusal(R"(,"response-headers":{"a":")" + policy + "x\"}"), "accepted");
     EXPECT_NE(refusal(R"(,"request-headers":{"a":")" + policy + "\"}"), "accepted");
     EXPECT_EQ(refusal(R"(,"response-headers":{"a":"b"},"long-response-headers":{"a":"c"})"),

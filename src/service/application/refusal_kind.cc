@@ -8,7 +8,7 @@ namespace {
 
 struct RefusalKindRow {
     std::string_view name;
-    std::string_view prefix;  ///< Backends of earlier versions rely on it.
+    std::string_view prefix;
 };
 constexpr auto refusal_kinds = std::to_array<RefusalKindRow>({{"other", ""},
                                                               {"domain-taken", "domains: "},
@@ -17,7 +17,8 @@ constexpr auto refusal_kinds = std::to_array<RefusalKindRow>({{"other", ""},
                                                               {"permit", "permit: "},
                                                               {"admission", "admission: "},
                                                               {"unreadable-file", ""},
-                                                              {"held-back", ""}});
+                                                              {"held-back", ""},
+                                                              {"missing-login", ""}});
 
 const RefusalKindRow& row_of_kind(RefusalKind kind) {
     return refusal_kinds[static_cast<std::size_t>(kind)];
@@ -34,16 +35,6 @@ RefusalCause::RefusalCause(RefusalKind of, std::string_view details)
 
 std::string_view refusal_details(RefusalKind kind, std::string_view reason) {
     return reason.substr(std::min(reason.size(), row_of_kind(kind).prefix.size()));
-}
-
-RefusalKind kind_in_earlier_versions(std::string_view reason) {
-    if (reason == "a file of applications cannot be read") return RefusalKind::UnreadableFile;
-    if (reason.starts_with("it failed several times")) return RefusalKind::HeldBack;
-    const auto* const row = std::ranges::find_if(refusal_kinds, [reason](const auto& each) {
-        return !each.prefix.empty() && reason.starts_with(each.prefix);
-    });
-    return row == refusal_kinds.end() ? RefusalKind::Other
-                                      : static_cast<RefusalKind>(row - refusal_kinds.begin());
 }
 
 }  // namespace scrimp::service

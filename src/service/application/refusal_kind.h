@@ -17,6 +17,7 @@ enum class RefusalKind : std::uint8_t {
     Admission,
     UnreadableFile,  ///< The member says that it announces only a part of its applications.
     HeldBack,        ///< The application has failed repeatedly, and must stay healthy for a while.
+    MissingLogin,    ///< Its authentication service is not served.
 };
 [[nodiscard]] std::string_view name_of(RefusalKind kind);
 
@@ -32,8 +33,5 @@ struct RefusalCause {
 
 /// The `details` from which a RefusalCause has made `reason`.
 [[nodiscard]] std::string_view refusal_details(RefusalKind kind, std::string_view reason);
-
-/// For the reports of earlier versions, which name no kind, or `other` for a newer kind.
-[[nodiscard]] RefusalKind kind_in_earlier_versions(std::string_view reason);
 
 }  // namespace scrimp::service

@@ -30,7 +30,7 @@ class Readiness {
     /// What another balancer has answered.
     struct Peer {
         bool is_leaving = false;
-        bool reaches_backends = false;  ///< Earlier versions do not say so.
+        bool reaches_backends = false;
         bool is_cut_off = false;
     };
 

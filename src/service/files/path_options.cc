@@ -86,7 +86,8 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
     for (Json& entry : entries) {
         const Result<std::string> path = read_entry_path(entry, application);
         if (!path) return tl::unexpected(path.error());
-        // Older balancers would strip an inner path. Only its own balancer serves a folder.
+        // An inner path is announced as an application, whose whole path a balancer would strip.
+        // A folder has Options::folder_prefix for that.
         if (own.strip_prefix == true && own.folder.empty() &&
             find_own_path(application, *path) == nullptr) {
             return fail(

@@ -1,6 +1,5 @@
 #include "service/queries/backend_report.h"
 
-#include "problems/catalogue.h"
 #include "service/application/application.h"
 
 namespace scrimp::service {
@@ -17,34 +16,29 @@ static void visit_fields(StructFields& json, Refusal& refusal) {
     json.required("application", refusal.application, reported_sentence);
     json.required("reason", refusal.reason, reported_sentence);
     json.optional("served", refusal.is_served);
-    // Version 0.3 sends `other` for an application that is held back.
-    const RefusalKind implied = kind_in_earlier_versions(refusal.reason);
-    if (!json.named("kind", refusal.kind, RefusalKind::HeldBack) ||
-        implied == RefusalKind::HeldBack) {
-        refusal.kind = implied;
-    }
+    json.named("kind", refusal.kind, RefusalKind::MissingLogin);
 }
 
 static void visit_fields(StructFields& json, BackendReport::Fault& fault) {
     json.required("application", fault.application);
     json.optional("port", fault.port);
-    problems::visit_with_legacy_text(json, "problem", "fault", fault.problem);
-    json.check(static_cast<bool>(fault.problem));
+    json.required("problem", fault.problem);
     json.unless_empty("reason", fault.reason, reported_sentence);
     json.optional("blocked", fault.is_blocked);
 }
 
 static void visit_fields(StructFields& json, BackendReport::LeftOut& left_out) {
     json.required("application", left_out.application);
-    json.required("reason", left_out.reason, reported_sentence);
-    json.unless_empty("problem", left_out.problem);
+    std::string reason = left_out.problem.text();  // Version 0.5.0 requires this member.
+    json.required("reason", reason, reported_sentence);
+    json.required("problem", left_out.problem);
 }
 
 void visit_fields(StructFields& json, BackendReport& report) {
     json.optional("replaced", report.replaced, {.entries = applications_max});
     json.unless_empty("refusals", report.refusals, {.entries = refusals_per_member_max});
     json.unless_empty("faults", report.faults, {.entries = applications_max});
-    json.unless_empty("delivery", report.delivery);
+    json.required("delivery", report.delivery);
     json.unless_empty("left-out", report.left_out, {.entries = applications_max});
     json.unless_empty("still-served", report.still_served, {.entries = applications_max});
 }

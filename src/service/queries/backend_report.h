@@ -18,7 +18,6 @@ inline constexpr const char* refusals_topic = "refusals";
 /// A balancer's report has changed, so the backend is to ask.
 inline constexpr const char* refused_topic = "refused";
 
-/// Earlier versions send an empty body, and get no `delivery`.
 struct ReportRequest {
     std::string digest{};         ///< Of the announcement.
     bool is_new_command = false;  ///< So a failed rollout is to be tried again.
@@ -35,14 +34,13 @@ struct BackendReport {
     };
     struct LeftOut {
         std::string application;
-        std::string reason;  ///< The problem as one text, for older backends.
-        Problem problem{};   ///< Older balancers do not send it.
+        Problem problem{};
     };
 
     std::vector<std::string> replaced{};  ///< See Registry::replaced_guards().
     std::vector<Refusal> refusals{};      ///< Their `member_name` is not sent.
     std::vector<Fault> faults{};
-    std::optional<Delivery> delivery{};
+    Delivery delivery{};
     std::vector<LeftOut> left_out{};  ///< The proxy does not accept them.
     /// The applications that fail a check on the backend, but whose visitors are served.
     std::vector<std::string> still_served{};

@@ -5,7 +5,6 @@
 //
 // memberlist does not authenticate a sender, so the name in a request is a claim. The number is
 // random and goes to the member's address only, so an answer with that number is the member's.
-// Earlier versions ignore these messages.
 #pragma once
 
 #include <cstdint>

@@ -35,22 +35,14 @@ TEST(CallBytes, of_a_report_to_a_backend) {
     expect_same_bytes<BackendReport>(
         R"({"delivery":{"problem":{"cause":"why","code":"change-pending","fix":"","subject":""},)"
         R"("reason":"why","state":"pending"},"faults":[{"application":"a",)"
-        R"("blocked":true,"fault":"why","port":80}],"left-out":[{"application":"b",)"
+        R"("blocked":true,"port":80,"problem":{"cause":"why","code":"change-pending","fix":"",)"
+        R"("subject":""}}],"left-out":[{"application":"b","problem":{"cause":"why",)"
+        R"("code":"change-pending","fix":"","subject":""},)"
         R"("reason":"why"}],"refusals":[{"application":"c","kind":"permit","reason":"why",)"
         R"("served":false}],"replaced":["d"]})");
 }
 
-TEST(CallBytes, a_refusal_of_an_earlier_version_gets_its_kind) {
-    const auto report = parse_struct<BackendReport>(
-        R"({"refusals":[{"application":"","reason":"permit: it has expired"},)"
-        R"({"application":"a","reason":"a file of applications cannot be read"}]})");
-    EXPECT_EQ(report.value().refusals.at(0).kind, RefusalKind::Permit);
-    EXPECT_EQ(report->refusals.at(1).kind, RefusalKind::UnreadableFile);
-    EXPECT_FALSE(report->delivery);
-}
-
 TEST(CallBytes, news_count_as_served_only_by_a_readable_answer_without_a_refusal) {
-    expect_same_bytes<RecordsNews>(R"({"wants-delivery":true})");
     expect_same_bytes<NewsAnswer>(R"({"delivery":{"reason":"","state":"served"},"refused":[]})");
     const auto state = [](const char* body) {
         return delivery_of_news("lb", "Shop.example/a", read_struct<NewsAnswer>(Json::parse(body)))

@@ -5,6 +5,7 @@
 
 #include "base/backoff.h"
 #include "base/strings.h"
+#include "problems/catalogue.h"
 #include "problems/proxy_kinds.h"
 #include "service/queries/balancer_list.h"
 
@@ -52,7 +53,7 @@ void Deliveries::handle_event(Instant now, const swim::MemberEvent& event) {
     });
     const Kind kind = !*answers                                          ? Kind::Original
                       : decode_metadata(profile.metadata)->answers_calls ? Kind::Reports
-                                                                         : Kind::Acknowledges;
+                                                                         : Kind::Outdated;
     const auto [at, is_new] = balancers_.try_emplace(profile.name, Peer{});
     if (is_new || at->second.kind != kind) at->second = {.kind = kind};
     at->second.address = profile.endpoint;
@@ -155,22 +156,14 @@ void Deliveries::ask(Instant now, const std::string& name, Peer& peer) {
             now, peer,
             {.note = printable(name) + " runs the original Scrimp LB, which cannot confirm it"});
     }
-    if (peer.kind == Kind::Acknowledges) return ask_for_acknowledgement(now, name, peer);
+    if (peer.kind == Kind::Outdated)
+        return record(now, peer, {Delivery::State::Stuck, problems::outdated_node_problem(name)});
     const bool needs_probe = std::exchange(peer.needs_probe, false);
     if (peer.kind == Kind::Gone && peer.has_acknowledged && !needs_probe)
         return record(now, peer, {});
     peer.open = digest_;
     actions_.add({peer.kind == Kind::Gone ? AskDelivery::Way::Probe : AskDelivery::Way::Call, name,
                   digest_, peer.address, wants_retry});
-}
-
-void Deliveries::ask_for_acknowledgement(Instant now, const std::string& name, Peer& peer) {
-    if (peer.has_acknowledged) return record(now, peer, {});
-    actions_.add({AskDelivery::Way::Message, name, digest_, peer.address});
-    record(now, peer,
-           {Delivery::State::Pending,
-            balancer_problem(problems::change_pending, name, "has not confirmed the latest change.",
-                             status_fix(name))});
 }
 
 /// Null if no question is open, or if it was about an earlier announcement.
@@ -219,9 +212,9 @@ void Deliveries::handle_report(Instant now, const std::string& balancer, Deliver
     peer->silent_since = never;
     peer->refused = std::move(report.refused);
     if (report.has_warnings) peer->ask_at = std::min(peer->ask_at, now + settled_pause);
-    if (!report.delivery) return ask_for_acknowledgement(now, balancer, *peer);
-    peer->has_acknowledged = report.delivery->is_served();
-    record(now, *peer, delivery_at(balancer, *report.delivery));
+    peer->has_acknowledged = report.delivery.is_served();
+    if (!peer->has_acknowledged) report.delivery.problem.subject = printable(balancer);
+    record(now, *peer, std::move(report.delivery));
 }
 
 void Deliveries::handle_no_report(Instant now, const std::string& balancer) {
@@ -233,14 +226,6 @@ void Deliveries::handle_no_report(Instant now, const std::string& balancer) {
         balancer_problem(problems::balancer_silent, balancer,
                          "does not respond, so it may not have applied the latest change.",
                          status_fix(balancer)));
-}
-
-void Deliveries::handle_acknowledged(Instant now, const std::string& balancer,
-                                     const ListDigest& digest) {
-    const auto found = balancers_.find(balancer);
-    if (found == balancers_.end() || digest != digest_) return;
-    // Its refusals are asked for once more, since they follow from this announcement now.
-    if (!std::exchange(found->second.has_acknowledged, true)) found->second.ask_at = now;
 }
 
 void Deliveries::handle_probed(Instant now, const std::string& balancer, bool accepts) {

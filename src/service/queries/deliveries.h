@@ -1,8 +1,8 @@
 // Knows of each balancer whether it serves this node's announcement, and why not, as a Machine.
 //
 // A balancer is asked after each announcement, when it reports news, and again until it serves
-// everything; more often while a command waits. Earlier versions give no reasons: they acknowledge
-// the question of a drain (drain.h). The original Scrimp LB confirms nothing, and is only named.
+// everything; more often while a command waits. The original Scrimp LB confirms nothing, and is
+// only named. A balancer that is older than the previous release must be upgraded.
 //
 // A proxy outlives its node. So a balancer that has left or failed is silent while its proxy
 // accepts connections, or if no other balancer is left. Otherwise it is only named.
@@ -30,9 +30,8 @@ inline constexpr Duration delivery_overdue_after = std::chrono::seconds{5};
 
 struct AskDelivery {
     enum class Way : std::uint8_t {
-        Call,     ///< Call it with refusals_topic, then handle_report() or handle_no_report().
-        Message,  ///< Send a ServingQuestion. handle_acknowledged() takes the answer, if any.
-        Probe,    ///< Connect to its proxy at `address`, then handle_probed().
+        Call,   ///< Call it with refusals_topic, then handle_report() or handle_no_report().
+        Probe,  ///< Connect to its proxy at `address`, then handle_probed().
     };
 
     Way way;
@@ -48,7 +47,7 @@ struct RefusedApplication {
 };
 
 struct DeliveryReport {
-    std::optional<Delivery> delivery{};  ///< Earlier versions report none.
+    Delivery delivery{};
     std::vector<RefusedApplication> refused{};
     bool has_warnings = false;  ///< It names a refusal or a fault, which may pass.
 };
@@ -88,7 +87,6 @@ class Deliveries {
     void handle_dry_run();
     void handle_report(Instant now, const std::string& balancer, DeliveryReport report);
     void handle_no_report(Instant now, const std::string& balancer);
-    void handle_acknowledged(Instant now, const std::string& balancer, const ListDigest& digest);
     void handle_probed(Instant now, const std::string& balancer, bool accepts);
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<AskDelivery> poll_action() { return actions_.take(); }
@@ -104,7 +102,7 @@ class Deliveries {
     [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
-    enum class Kind : std::uint8_t { Reports, Acknowledges, Original, Gone };
+    enum class Kind : std::uint8_t { Reports, Outdated, Original, Gone };
     struct Peer {
         Kind kind = Kind::Reports;
         Endpoint address{};
@@ -124,7 +122,6 @@ class Deliveries {
     };
 
     void ask(Instant now, const std::string& name, Peer& peer);
-    void ask_for_acknowledgement(Instant now, const std::string& name, Peer& peer);
     [[nodiscard]] Peer* close_question(const std::string& balancer);
     void record(Instant now, Peer& peer, Delivery delivery) const;
     void record_silence(Instant now, Peer& peer, Problem problem) const;

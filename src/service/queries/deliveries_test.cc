@@ -23,7 +23,7 @@ class DeliveriesTest : public testing::Test {
         tell(swim::Change::Joined);
         announce();
     }
-    void tell(swim::Change change, int level = 4, const std::string& number = "1") {
+    void tell(swim::Change change, int level = balancer_level, const std::string& number = "1") {
         const std::string text =
             R"({"type":"load-balancer","scrimplb":)" + std::to_string(level) + "}";
         deliveries.handle_event(now,
@@ -34,8 +34,6 @@ class DeliveriesTest : public testing::Test {
         retries += ask.wants_retry ? 1 : 0;
         if (ask.way == AskDelivery::Way::Probe) {
             deliveries.handle_probed(now, ask.balancer, proxy_runs);
-        } else if (ask.way == AskDelivery::Way::Message) {
-            if (acknowledges) deliveries.handle_acknowledged(now, ask.balancer, ask.digest);
         } else if (ask.balancer != "lb1") {
             deliveries.handle_report(now, ask.balancer, {Delivery{}});
         } else {
@@ -62,7 +60,6 @@ class DeliveriesTest : public testing::Test {
     Instant now = Instant{} + 1h;
     Deliveries deliveries{""};
     std::optional<DeliveryReport> report = DeliveryReport{Delivery{}};
-    bool acknowledges = false;
     bool proxy_runs = true;
     int announced = 0;
     int retries = 0;
@@ -101,7 +98,6 @@ TEST_F(DeliveriesTest, an_answer_about_an_earlier_announcement_does_not_count) {
     const AskDelivery earlier = deliveries.poll_action().value();
     announce();
     answer(earlier);
-    deliveries.handle_acknowledged(now, "lb1", earlier.digest);
     report.reset();
     EXPECT_EQ(command().state, Silent);
 }
@@ -138,7 +134,7 @@ TEST_F(DeliveriesTest, an_offline_balancer_counts_while_its_proxy_runs_or_it_is_
     tell(swim::Change::Left);
     proxy_runs = false;
     EXPECT_EQ(command().state, Silent);
-    tell(swim::Change::Joined, 4, "2");
+    tell(swim::Change::Joined, balancer_level, "2");
     proxy_runs = true;
     EXPECT_EQ(command().state, Silent);
     proxy_runs = false;
@@ -146,18 +142,6 @@ TEST_F(DeliveriesTest, an_offline_balancer_counts_while_its_proxy_runs_or_it_is_
               (Delivery{Served, {}, "lb1 is offline, and gets the change when it returns"}));
     deliveries.handle_forgotten("lb1");
     EXPECT_EQ(command(), Delivery{});
-}
-
-TEST_F(DeliveriesTest, earlier_versions_confirm_by_the_message_of_a_drain) {
-    report->delivery.reset();
-    for (const int level : {1, 2, 3, 4}) {
-        tell(swim::Change::Joined, level);
-        announce();
-        acknowledges = false;
-        EXPECT_EQ(command().state, Pending) << level;
-        acknowledges = true;
-        EXPECT_EQ(command(), Delivery{}) << level;
-    }
 }
 
 TEST_F(DeliveriesTest, the_original_is_named_and_not_asked) {
@@ -174,14 +158,9 @@ TEST_F(DeliveriesTest, each_state_survives_a_message_and_an_unknown_one_is_not_s
     }
     const Delivery served{.note = "why"};
     EXPECT_EQ(read_struct<Delivery>(struct_json(served)), served);
-    EXPECT_EQ(read_struct<Delivery>({{"state", 7}, {"reason", ""}}).value().state, Stuck);
-}
-
-TEST_F(DeliveriesTest, older_nodes_send_and_receive_the_problem_as_one_text) {
-    EXPECT_EQ(struct_json(Delivery{Stuck, lb1_is_pinned}).at("reason"), "lb1 is pinned; unpin it.");
-    report->delivery = read_struct<Delivery>({{"state", "stuck"}, {"reason", "it is pinned"}});
-    EXPECT_EQ(command().problem, (Problem{&problems::unclassified, "lb1",
-                                          "lb1 has not applied the latest change: it is pinned."}));
+    Json newer = struct_json(Delivery{Silent, lb1_is_pinned});
+    newer["state"] = "new";
+    EXPECT_EQ(read_struct<Delivery>(newer).value().state, Stuck);
 }
 
 TEST_F(DeliveriesTest, a_combined_delivery_contains_every_problem_and_has_the_deciding_code) {
@@ -199,7 +178,7 @@ TEST_F(DeliveriesTest, a_dry_run_notices_a_balancer_that_has_stopped_since_it_co
         EXPECT_TRUE(deliveries.problems().empty());
         return deliveries.outcome_of_next_change(since, std::nullopt).state;
     };
-    tell(swim::Change::Joined, 4, "2");
+    tell(swim::Change::Joined, balancer_level, "2");
     EXPECT_EQ(dry_run(), Served);
     report.reset();
     EXPECT_EQ(dry_run(), Silent);

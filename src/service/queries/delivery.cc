@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "base/strings.h"
-#include "problems/catalogue.h"
 #include "problems/proxy_kinds.h"
 
 namespace scrimp::service {
@@ -39,17 +38,6 @@ Delivery combined(std::span<const Delivery> parts) {
     return whole;
 }
 
-Delivery delivery_at(const std::string& balancer, Delivery delivery) {
-    if (delivery.is_served()) return delivery;
-    Problem& problem = delivery.problem;
-    if (problem.is(problems::unclassified) && problem.subject.empty()) {
-        problem.cause = printable(balancer) + " has not applied the latest change" +
-                        (problem.cause.empty() ? "." : ": " + problem.cause);
-    }
-    problem.subject = printable(balancer);
-    return delivery;
-}
-
 static std::string_view name_of(Delivery::State state) {
     constexpr std::array names{"served", "refused", "silent", "stuck", "pending"};
     return names[static_cast<std::size_t>(state)];
@@ -59,16 +47,12 @@ void visit_fields(StructFields& json, Delivery& delivery) {
     if (!json.named("state", delivery.state, Delivery::State::Pending)) {
         delivery.state = Delivery::State::Stuck;
     }
-    // Older nodes send and read only the reason. problems::visit_with_legacy_text does not fit:
-    // they require the member even if it is empty, and it also carries the note.
-    std::string reason = delivery.is_served() ? delivery.note : delivery.problem.legacy_text();
+    // Version 0.5.0 requires this member, even beside the problem.
+    std::string reason = delivery.is_served() ? delivery.note : delivery.problem.text();
     json.required("reason", reason, {FieldLimits::Text::Escaped, delivery_reason_chars_max});
     json.unless_empty("problem", delivery.problem);
-    if (delivery.is_served()) {
-        delivery.note = std::move(reason);
-    } else if (!delivery.problem) {
-        delivery.problem = problems::from_older_node("", reason);
-    }
+    json.check(delivery.is_served() || delivery.problem);
+    if (delivery.is_served()) delivery.note = std::move(reason);
 }
 
 }  // namespace scrimp::service

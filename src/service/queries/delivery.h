@@ -41,10 +41,6 @@ using DeliveryReader = std::function<Delivery()>;
 /// parts that are not served, and has the kind of the first part in the resulting state.
 [[nodiscard]] Delivery combined(std::span<const Delivery> parts);
 
-/// Makes `balancer` the subject of the problem in its response. An older balancer does not name
-/// itself in its text, so its name is added there too.
-[[nodiscard]] Delivery delivery_at(const std::string& balancer, Delivery delivery);
-
 /// An unknown state is read as Stuck.
 void visit_fields(StructFields& json, Delivery& delivery);
 

@@ -57,7 +57,7 @@ class Deployment {
     enum class Goal : std::uint8_t { Deploy, Drain, Undrain };
     struct Answer {
         std::string balancer;
-        bool can_report = true;                  ///< Earlier versions and the original cannot.
+        bool can_report = true;                  ///< The Go program cannot.
         std::optional<RotationReport> report{};  ///< Nothing: it did not answer.
         std::set<std::string> out_of_reach{};    ///< Applications that get no traffic from there.
     };

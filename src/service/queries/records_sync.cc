@@ -49,10 +49,6 @@ bool is_maintenance(const Decision& decision) {
 
 }  // namespace
 
-void visit_fields(StructFields& json, RecordsNews& news) {
-    json.unless_empty("wants-delivery", news.wants_delivery);
-}
-
 void visit_fields(StructFields& json, NewsAnswer& answer) {
     json.optional("refused", answer.refused, {.entries = refused_subjects_max});
     json.optional("delivery", answer.delivery);
@@ -72,7 +68,9 @@ Delivery delivery_of_news(const std::string& balancer, const std::string& subjec
                      " do not allow this change from this node.",
                  "Repeat the command on " + balancer + "."}};
     }
-    return delivery_at(balancer, answer->delivery);
+    Delivery delivery = answer->delivery;
+    if (!delivery.is_served()) delivery.problem.subject = printable(balancer);
+    return delivery;
 }
 
 RecordsSync::RecordsSync(Instant now, std::string self, const BalancerList& balancers,

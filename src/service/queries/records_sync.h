@@ -34,15 +34,10 @@ class Registry;
 
 inline constexpr std::size_t refused_subjects_max = 1000;
 
-/// The call by which a member says that its records have changed.
-struct RecordsNews {
-    bool wants_delivery = false;  ///< Earlier versions take any answer for a confirmation.
-};
-void visit_fields(StructFields& json, RecordsNews& news);
-
+/// The response to the call by which a member says that its records have changed.
 struct NewsAnswer {
     std::set<std::string> refused{};
-    Delivery delivery{};  ///< Earlier versions answer only once they serve the records.
+    Delivery delivery{};
 };
 void visit_fields(StructFields& json, NewsAnswer& answer);
 

@@ -33,7 +33,7 @@ struct RotationRequest {
     TurnWish wish = TurnWish::None;
     std::int64_t ticket = 0;  ///< Identifies a deployment.
     /// The instance_name() of one target, as it is announced. The backend's other targets then
-    /// count as other backends. Versions before 0.5 ignore it.
+    /// count as other backends.
     std::string instance{};
 };
 

@@ -301,13 +301,10 @@ TEST_F(Failover, is_adopted_by_a_new_balancer) {
     EXPECT_EQ(newcomer.serving(), "standby");
 }
 
-TEST(StandbyAnnouncement, is_unreadable_for_earlier_balancers_but_its_guards_are_not) {
-    const Application standby =
-        shop_with({{"standby", true}, {"forward-auth", {{"application", "login"}}}});
+TEST(StandbyAnnouncement, is_unreadable_for_earlier_balancers) {
+    const Application standby = shop_with({{"standby", true}});
     const Json announced = application_json(standby);
-    EXPECT_EQ(announced["redirects"][0], "needs-a-later-scrimplb-5");
-    EXPECT_EQ(announced["cors-origins"][0], "needs-a-later-scrimplb-6");
-    EXPECT_EQ(announced["deny"][0], "needs-a-later-scrimplb-4");
+    EXPECT_EQ(announced["redirects"][0], "needs-a-later-scrimplb-6");
     EXPECT_EQ(parse_application(announced).value(), standby);
 }
 
@@ -319,17 +316,17 @@ TEST(StandbyAnnouncement, keeps_its_own_entries_in_the_marked_lists) {
     EXPECT_EQ(parse_application(application_json(standby)).value(), standby);
 }
 
-TEST(StandbyAnnouncement, is_accepted_with_its_only_mark_in_redirects) {
+TEST(StandbyAnnouncement, is_accepted_with_the_two_marks_of_the_previous_release) {
     const Application standby = shop_with({{"standby", true}});
     Json announced = application_json(standby);
-    announced["redirects"] = announced["cors-origins"];
-    announced.erase("cors-origins");
+    announced["cors-origins"] = announced["redirects"];
+    announced["redirects"][0] = "needs-a-later-scrimplb-5";
     EXPECT_EQ(parse_application(announced).value(), standby);
 }
 
 TEST(StandbyAnnouncement, with_the_mark_of_a_later_level_asks_for_an_upgrade) {
     Json announced = application_json(shop_with({{"standby", true}}));
-    announced["cors-origins"][0] = "needs-a-later-scrimplb-1000";
+    announced["redirects"][0] = "needs-a-later-scrimplb-1000";
     const Result<Application> read = parse_application(announced);
     ASSERT_FALSE(read);
     EXPECT_EQ(read.error().message,

@@ -156,7 +156,8 @@ void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
                                        (route.lacks_login ? "all that needs a login" : "the site") +
                                        " is closed; " + login.error().message;
             for (const Upstream& each : route.upstreams)
-                build.refusals.add(each.member_name, site.name.text(), reason);
+                build.refusals.add(each.member_name, site.name.text(),
+                                   {RefusalKind::MissingLogin, reason});
             continue;
         }
         if (is_closed_by(logins, site)) {

@@ -547,14 +547,6 @@ std::vector<Application> Registry::handle_records(Instant now, const std::string
     std::erase_if(records.sites, is_refused);
     std::erase_if(records.rules, is_refused);
     records.changes.clear();
-    // An older balancer derives its rules from superseded values, so we would undo each other's.
-    if (const auto peer = state.backends.find(balancer); peer != state.backends.end() &&
-                                                         peer->second.told.changes.empty() &&
-                                                         changes().changes_hash() != 0) {
-        std::erase_if(records.rules, [this](const RuleRecord& rule) {
-            return !changes().in_force(SiteKey::first_of(rule.application)).empty();
-        });
-    }
     // A change that is still due must get its version before the peer's records are compared.
     if (state.rebuild_at != never) state.rebuild();
     const auto is_member = [this](const std::string& name) { return knows(name); };

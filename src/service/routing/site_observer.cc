@@ -21,8 +21,8 @@ namespace {
 
 using Announcer = SiteMemory::Announced;
 
-/// A guard above level 1 is also an unreadable rule, as it is for earlier balancers. Else they and
-/// we would take that record from each other in turns.
+/// A guard above level 1 is also an unreadable rule, as it is in version 0.5.0. Otherwise
+/// the two versions would keep replacing each other's record.
 std::vector<std::string_view> rule_keys(const Options& options, bool is_unreadable) {
     if (is_unreadable) return {unreadable_rule};
     std::vector<std::string_view> keys = guards_of(options);

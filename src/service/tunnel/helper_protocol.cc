@@ -1,6 +1,5 @@
 #include "service/tunnel/helper_protocol.h"
 
-#include "problems/catalogue.h"
 #include "service/tunnel/addresses.h"
 #include "service/tunnel/peers.h"
 
@@ -34,7 +33,7 @@ void visit_fields(StructFields& json, TunnelHandover& handover) {
 
 void visit_fields(StructFields& json, TunnelReport& report) {
     json.required("peers", report.peers);
-    problems::visit_with_legacy_text(json, "problem", "fault", report.problem);
+    json.unless_empty("problem", report.problem);
 }
 
 }  // namespace scrimp::service

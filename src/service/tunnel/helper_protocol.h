@@ -38,7 +38,7 @@ struct PeerReport {
     std::int64_t handshake = 0;  ///< Of the latest, in Unix seconds; 0: there was none.
     bool is_silent = false;      ///< Nothing has come from it for a while.
     bool loses_large = false;    ///< Small packets pass, and those of the tunnel's MTU do not.
-    /// The source of its last authenticated packet. Helpers up to version 0.2 omit it.
+    /// The source of its last authenticated packet.
     std::optional<Endpoint> heard_from{};
     friend bool operator==(const PeerReport&, const PeerReport&) = default;
 };

@@ -1,4 +1,4 @@
-"""The programs of the releases that people run, to be upgraded from."""
+"""The programs of the latest release, to be upgraded from."""
 
 import fcntl
 import os
@@ -8,11 +8,6 @@ import sys
 
 from .process import ROOT, run
 
-RELEASES = ("827065c", "7621034", "e4facd10")
-"""These are version 0.1.0, and stand for old nodes in many tests."""
-RELEASE_0_2 = "7391f01e"
-RELEASE_0_3 = "e421096a"
-RELEASE_0_4 = "763afd76"
 LATEST_RELEASE = "a00b5273"
 """CI builds this release on every new machine, so it is compiled with the preset `quick`."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
@@ -45,11 +40,8 @@ def build_once(commit, programs, tree):
             shutil.rmtree(tree)
         tree.mkdir()
         run("sh", "-c", 'git archive "$0" | tar -x -C "$1"', commit, str(tree), cwd=ROOT)
-        if commit == LATEST_RELEASE:
-            run("cmake", "--preset", "quick", "-B", folder, "-DSCRIMP_TESTS=OFF",
-                "-DSCRIMP_BATCH_FACTOR=4", cwd=tree)
-        else:
-            run("cmake", "--preset", "release", cwd=tree)
+        run("cmake", "--preset", "quick", "-B", folder, "-DSCRIMP_TESTS=OFF",
+            "-DSCRIMP_BATCH_FACTOR=4", cwd=tree)
     run("cmake", "--build", str(folder), "--parallel", str(len(os.sched_getaffinity(0))),
         "--target", *programs, seconds=BUILD_SECONDS)
     for marker in markers:
