@@ -38,8 +38,8 @@ def setUpModule():
 
 
 def compose(host, file, *words, **variables):
-    host.engine.execute("docker-compose", "--project-name", file.stem, "--file", str(file), *words,
-                        **variables)
+    return host.engine.execute("docker-compose", "--project-name", file.stem, "--file", str(file),
+                               *words, **variables)
 
 
 class Labels(ContainerCase):
@@ -230,8 +230,8 @@ class Examples(ContainerCase):
 
         self.assertEqual(statuses(), [421] * 4)
         confirmation = command_of("install.md", "docker compose -f backend.yaml exec").split()
-        with self.assertRaisesRegex(AssertionError, "--confirm .*blog"):
-            compose(host, file, *confirmation[4:], ENGINE_SOCKET=socket)
+        self.assertRegex(compose(host, file, *confirmation[4:], ENGINE_SOCKET=socket),
+                         "--confirm .*blog")
         wait_until(lambda: statuses() == [200, 403, 421, 421], 30, "the blog awaits a confirmation")
         compose(host, file, *confirmation[4:-1], "blog", ENGINE_SOCKET=socket)
         wait_until(lambda: statuses() == [200, 403, 200, 301], 30, "both are served")

@@ -36,6 +36,14 @@ void add_obstacle(MovePreview& preview, std::string_view topic, const std::strin
     add_line(preview, topic, text);
 }
 
+/// A container that awaits approval is no part of a move, so it is no obstacle to one.
+bool is_unapproved(const Container& container, const MovePlan& move) {
+    const auto found = move.unknowns.find(container.id);
+    return found != move.unknowns.end() &&
+           std::ranges::count(found->second, plan::Unknown::Kind::Unapproved,
+                              &plan::Unknown::kind) > 0;
+}
+
 void add_site_lines(MovePreview& preview, const Json& keys) {
     const std::uint16_t port = listen_port_in(keys);
     std::string notes;
@@ -122,7 +130,7 @@ std::set<std::string> rejections_of(const ContainerEntry& entry,
 void add_served(MovePreview& preview, const Container& container, const ContainerEntry& entry,
                 const MovePlan& move) {
     if (move.unknowns.contains(container.id)) {
-        add_obstacle(preview, "closed", container.name + ", until you confirm these sites:");
+        add_line(preview, "closed", container.name + ", until you confirm these sites:");
     } else {
         add_line(preview, "served", container.name);
     }
@@ -144,16 +152,19 @@ void add_unknowns(MovePreview& preview, const MovePlan& move, const std::string&
     for (const Container& container : move.containers) {
         const auto found = move.unknowns.find(container.id);
         if (found == move.unknowns.end() || container.status != "running") continue;
+        if (is_unapproved(container, move)) {
+            preview.has_unapproved = true;
+        } else {
+            preview.is_ready = false;
+        }
         // The operator cannot review the sites of a rejected container.
         const auto entry = std::ranges::find(move.entries, container.id, &ContainerEntry::id);
         if (entry != move.entries.end() && entry->refusal.empty()) names.push_back(container.name);
         for (const plan::Unknown& each : found->second)
             names_by_text[each.text].push_back(container.name);
     }
-    for (const auto& [text, concerned] : names_by_text) {
-        add_obstacle(preview, "unknown",
-                     fmt::format("for {}: {}", shortened_list(concerned, 5), text));
-    }
+    for (const auto& [text, concerned] : names_by_text)
+        add_line(preview, "unknown", fmt::format("for {}: {}", shortened_list(concerned, 5), text));
     if (names.empty()) return;
     add_line(preview, "next",
              "add any missing guards as scrimplb.* labels. To serve the closed containers exactly "
@@ -248,7 +259,8 @@ MovePreview preview_move(const MovePlan& move, std::span<const plan::Evaluation>
     add_unknowns(preview, move, config_file);
     add_unchecked(preview, move, evaluations);
     add_line(preview, "result",
-             !preview.is_ready ? "not ready; keep the old proxy running"
+             !preview.is_ready        ? "not ready; keep the old proxy running"
+             : preview.has_unapproved ? "the closed containers stay private until you approve them"
              : move.proposal.applications.empty()
                  ? "nothing to move; no running container has a site"
                  : "ready for the move");

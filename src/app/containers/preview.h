@@ -10,8 +10,9 @@ namespace scrimp::app {
 
 struct MovePreview {
     std::string text{};
-    /// No running container would be rejected, unreachable, closed or left behind.
+    /// No running container of the move would be rejected, unreachable, closed or left behind.
     bool is_ready = true;
+    bool has_unapproved = false;  ///< A running container awaits approval.
 };
 
 /// `evaluations` are the balancers' responses to the plan's proposal. `config_file` is repeated in

@@ -158,7 +158,7 @@ Result<bool> print_preview(const WatcherSettings& settings) {
         preview_move(move, evaluate_on_balancers(move.proposal, config, host.is_balancer),
                      settings.main_file == packaged::main_file ? "" : settings.main_file);
     std::fputs(runtime::with_local_commands(preview.text).c_str(), stdout);
-    return preview.is_ready;
+    return preview.is_ready && (!preview.has_unapproved || !settings.confirm.empty());
 }
 
 }  // namespace
