@@ -53,6 +53,7 @@ ContainerWatch::ContainerWatch(ContainerWatchSettings settings) : settings_(std:
 std::optional<Duration> ContainerWatch::check(Installer& installer) {
     read_note();
     if (applications_.empty()) return std::nullopt;
+    read_container_files();
     const std::set<Endpoint> stale = stale_endpoints();
     if (!stale.empty() && !is_node_responding(settings_.admin_socket)) {
         if (const Result<void> withdrawn = withdraw(stale, installer); !withdrawn) {
@@ -91,14 +92,26 @@ void ContainerWatch::read_note() {
     for (const TextFile& file : read_application_files(settings_.application_directory)
                                     .value_or(std::vector<TextFile>())) {
         if (is_container_file(parse_json(file.text.value_or("")).value_or(Json())))
-            container_files_.push_back(file.path);
+            container_files_.try_emplace(file.path);
+    }
+}
+
+void ContainerWatch::read_container_files() {
+    for (auto& [path, cached] : container_files_) {
+        std::error_code error;
+        const auto time = std::filesystem::last_write_time(path, error);
+        // Two writes within one tick of the kernel's clock have the same time.
+        const bool is_recent =
+            time + std::chrono::seconds{1} > std::filesystem::file_time_type::clock::now();
+        if (time == cached.time) continue;
+        cached = {is_recent ? std::nullopt : std::optional(time), read_container_file(path)};
     }
 }
 
 std::set<Endpoint> ContainerWatch::stale_endpoints() const {
     std::multimap<std::string, Json> verified;  // By name.
-    for (const std::string& path : container_files_) {
-        ContainerFile file = read_container_file(path);
+    for (const auto& [path, cached] : container_files_) {
+        ContainerFile file = cached.contents;
         withdraw_unverified(file, path);
         for (ContainerEntry& entry : file.containers) {
             for (Json& keys : entry.applications) {

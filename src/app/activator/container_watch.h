@@ -12,8 +12,8 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
+#include "app/config/container_file.h"
 #include "base/endpoint.h"
 #include "base/time.h"
 #include "proxy/generator/generator.h"
@@ -38,7 +38,13 @@ class ContainerWatch {
     [[nodiscard]] std::optional<Duration> check(Installer& installer);
 
   private:
+    struct CachedFile {
+        std::optional<std::filesystem::file_time_type> time{};  ///< Unset: read it again.
+        ContainerFile contents{};
+    };
+
     void read_note();
+    void read_container_files();
     [[nodiscard]] std::set<Endpoint> stale_endpoints() const;
     [[nodiscard]] Result<void> withdraw(const std::set<Endpoint>& stale,
                                         Installer& installer) const;
@@ -47,7 +53,7 @@ class ContainerWatch {
     std::filesystem::file_time_type note_time_{};
     /// The lower-case names of the applications that the proxy forwards to each endpoint.
     std::map<Endpoint, std::set<std::string>> applications_;
-    std::vector<std::string> container_files_;
+    std::map<std::string, CachedFile> container_files_;  ///< By path.
 };
 
 }  // namespace scrimp::app
