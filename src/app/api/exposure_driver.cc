@@ -210,15 +210,9 @@ void ExposureDriver::finish() {
     for (const ExposedPort& each : exposed_) {
         admin::PortFinding& finding = findings_.ports.emplace_back(
             admin::PortFinding{each.port, {each.domains.begin(), each.domains.end()}});
-        const auto is_blocked = [&](const Endpoint& address) {
-            return std::ranges::count(firewall_,
-                                      admin::PublicPort{address, each.port.is_udp, true}) > 0;
-        };
         if (is_closed_by_table(parts_.router.loop(), each.port)) {
             add_blocked_balancers(each.port);
-        } else if (!each.guarded_sites.empty() &&
-                   std::ranges::count(machine_.firewalled_ports, each.port.number) == 0 &&
-                   !(each.container.empty() && std::ranges::all_of(each.addresses, is_blocked))) {
+        } else if (allows_bypass(each, machine_, firewall_)) {
             finding.problem = bypass_problem(each, machine_);
         }
     }

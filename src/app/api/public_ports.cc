@@ -156,6 +156,17 @@ std::vector<ExposedPort> exposed_ports(std::span<const service::Application> app
     return found;
 }
 
+bool allows_bypass(const ExposedPort& exposed, const MachineReach& machine,
+                   std::span<const admin::PublicPort> firewall) {
+    const auto is_blocked = [&](const Endpoint& address) {
+        return std::ranges::count(firewall, admin::PublicPort{address, exposed.port.is_udp, true}) >
+               0;
+    };
+    return !exposed.guarded_sites.empty() &&
+           std::ranges::count(machine.firewalled_ports, exposed.port.number) == 0 &&
+           !(exposed.container.empty() && std::ranges::all_of(exposed.addresses, is_blocked));
+}
+
 Problem bypass_problem(const ExposedPort& exposed, const MachineReach& machine) {
     const auto ipv4 = std::ranges::find_if(exposed.addresses, &Endpoint::is_ipv4);
     const Endpoint& address = ipv4 == exposed.addresses.end() ? *exposed.addresses.begin() : *ipv4;

@@ -11,6 +11,7 @@
 
 #include "admin/doctor/checks.h"
 #include "admin/reach/closed_ports.h"
+#include "admin/reach/findings.h"
 #include "app/config/container_file.h"
 #include "base/endpoint.h"
 #include "problems/problem.h"
@@ -50,6 +51,11 @@ struct ExposedPort {
 [[nodiscard]] std::vector<ExposedPort> exposed_ports(
     std::span<const service::Application> applications, std::span<const ContainerStatus> containers,
     const MachineReach& machine);
+
+/// Whether visitors can reach a guarded application at this port. `firewall` has the verdicts of
+/// the machine's rules, which do not apply to a port that a container publishes.
+[[nodiscard]] bool allows_bypass(const ExposedPort& exposed, const MachineReach& machine,
+                                 std::span<const admin::PublicPort> firewall);
 
 [[nodiscard]] Problem bypass_problem(const ExposedPort& exposed, const MachineReach& machine);
 

@@ -171,6 +171,22 @@ TEST(PublicPorts, reports_only_an_own_socket_on_a_public_address) {
     }
 }
 
+TEST(PublicPorts, a_firewall_counts_only_if_it_blocks_every_address_of_a_program) {
+    const Endpoint first = *parse_ip("203.0.113.6", 8080);
+    const Endpoint second = *parse_ip("2001:db8::6", 8080);
+    ExposedPort port{
+        .port = {.number = 8080}, .addresses = {first, second}, .guarded_sites = {"a.org"}};
+    std::vector<admin::PublicPort> firewall{{first, false, true}, {second, true, true}};
+    EXPECT_TRUE(allows_bypass(port, {}, firewall)) << "only UDP is blocked at the second address";
+    firewall.push_back({second, false, true});
+    EXPECT_FALSE(allows_bypass(port, {}, firewall));
+    port.container = "shop";
+    EXPECT_TRUE(allows_bypass(port, {}, firewall));
+    EXPECT_FALSE(allows_bypass(port, {.firewalled_ports = {8080}}, firewall));
+    port.guarded_sites.clear();
+    EXPECT_FALSE(allows_bypass(port, {}, {}));
+}
+
 TEST(PublicPorts, the_fix_keeps_dismissed_ports_and_works_in_a_container) {
     MachineReach machine = backend_at({"203.0.113.6"});
     machine.firewalled_ports = {3000};
