@@ -2,6 +2,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "base/strings.h"
 #include "runtime/host/command.h"
 #include "text/text_format.h"
 
@@ -32,8 +33,9 @@ Result<void> systemctl(const char* verb, const std::string& unit) {
                     "_SYSTEMD_UNIT=" + unit + ".service"},
                    journal_longest);
     const std::string last = one_line(logged.value_or(""), logged_bytes_max);
-    return fail(said.error().message + (last.empty() ? "" : "; it last logged: " + last) +
-                "; see why: journalctl -u " + unit);
+    return fail(std::string(trimmed(said.error().message)) +
+                (last.empty() ? "" : "; it last logged: " + last) + "; see why: journalctl -u " +
+                unit);
 }
 
 }  // namespace scrimp::app
