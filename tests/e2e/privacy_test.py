@@ -89,8 +89,11 @@ class BehindProxies(RequestCase):
 
 class Logs(RequestCase):
     def logs_with(self, text):
-        return [path.name for path in pathlib.Path(self.cluster.nginx.prefix).glob("*.log")
-                if text in path.read_text()]
+        proxy = self.cluster.nginx
+        logs = {path.name: path.read_text() for path in pathlib.Path(proxy.prefix).glob("*.log")}
+        if proxy.generator == "haproxy":
+            logs["requests.log"] = b"".join(proxy.journal.copy()).decode()
+        return [name for name, log in logs.items() if text in log]
 
     def test_a_site_writes_one_log_or_none(self):
         self.get("/?token=first")
@@ -98,14 +101,17 @@ class Logs(RequestCase):
         self.assertEqual(self.logs_with("token=first"), ["requests.log"])
         balancer = self.cluster.balancer
         balancer.stop()
+        with_log = self.cluster.nginx.text()
         del balancer.config["load-balancer-config"]["access-log"]
         self.cluster.start_balancer()
-        wait_until(lambda: "requests.log" not in self.cluster.nginx.text(), 30, "the log is off")
+        wait_until(lambda: self.cluster.nginx.text() != with_log, 30, "the log is off")
         self.cluster.wait_quiet(0.5)
         wait_until(lambda: self.get().status == 200, 30, "the site is served")
-        self.server.answers["/broken?token=second"] = b"HTTP/1.1 200 OK\r\n:\r\n\r\n"
-        self.assertEqual([self.get(f"/{each}?token=second").status
-                          for each in ("", "admin", "broken")], [200, 403, 503])
+        self.server.answers["/broken?token=second"] = (
+            b"HTTP/1.1 200 OK\r\n:\r\nContent-Length: x\r\n\r\n")
+        self.assertEqual([self.get(f"/{each}?token=second").status for each in ("", "admin")],
+                         [200, 403])
+        self.assertIn(self.get("/broken?token=second").status, (502, 503))
         self.get("/?token=second", host="unknown.scrimp.test")
         self.get_plain(SITE, "/?token=second")
         self.cluster.nginx.reload()  # Workers flush their logs when they exit.

@@ -4,6 +4,7 @@ generated file is in a folder that is loaded after the main file.
 Reloads are counted in the master's output.
 """
 
+import collections
 import os
 import re
 import resource
@@ -50,10 +51,10 @@ def _bound(path):
     return made
 
 
-def _discard(log):
+def _receive(log, lines):
     """Receives log lines in place of the journal."""
     while True:
-        log.recv(1)
+        lines.append(log.recv(4096))
 
 
 class Haproxy(Proxy):
@@ -70,6 +71,7 @@ class Haproxy(Proxy):
         self._pid_file = os.path.join(self.prefix, "haproxy.pid")
         self._log_path = os.path.join(self.prefix, "log.sock")
         self._journal = None
+        self.journal = collections.deque(maxlen=100)
         files = min(SYSTEMD_FILES, resource.getrlimit(resource.RLIMIT_NOFILE)[1])
         os.rename(self.key, self.chain + ".key")
         self.key = self.chain + ".key"
@@ -81,8 +83,8 @@ class Haproxy(Proxy):
 
     def start(self):
         if not self._journal:
-            self._journal = threading.Thread(target=_discard, args=[_bound(self._log_path)],
-                                             daemon=True)
+            self._journal = threading.Thread(target=_receive, daemon=True,
+                                             args=[_bound(self._log_path), self.journal])
             self._journal.start()
         super().start()
 
