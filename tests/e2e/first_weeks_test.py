@@ -51,7 +51,7 @@ class Guide(SetupCase):
         self.assertIn("103.21.244.0/22", self.type(machine, "nginx -T"))
         before = file.read_text()
         self.assertRegex(before, r"(?s)^// Mine(?=.*ops@example.com).*my-secret-topic")
-        self.is_refused(machine, "scrimplb set notfy x", "did you mean 'notify'", status=2)
+        self.is_refused(machine, "scrimplb set notfy x", "Did you mean 'notify'", status=2)
         self.is_refused(machine, "scrimplb set trusted-proxies cloud", "trusted-proxies", "cloud")
         self.is_refused(machine, "scrimplb set access-log /srv/requests.log", "below /var/log")
         with machine.network.enter(), socket.create_server(("", 8000)):

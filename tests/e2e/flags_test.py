@@ -96,6 +96,12 @@ class Flags(OneMachine):
         self.assertGreater(count, 300)
         self.assertEqual(self.files(), before)
 
+    def test_a_switch_takes_its_value_even_if_the_help_hides_it(self):
+        for key in ("hsts", "compression", "cache"):
+            for flag, value in ((f"--{key}=off", False), (f"--no-{key}=0", True)):
+                printed = self.type(self.lb, "serve", OTHER, str(self.port), flag, "--print")
+                self.assertIn(f'"{key}": {json.dumps(value)}', printed, flag)
+
     def test_a_repeated_flag_of_a_list_adds_its_value(self):
         self.type(self.lb, "serve", WEB, str(self.port), "--allow", OFFICE, "--allow", "192.0.2.1")
         self.assertRegex(self.type(self.lb, "set", WEB), f"allow +{OFFICE}/32 192.0.2.1/32")

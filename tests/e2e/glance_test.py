@@ -99,7 +99,7 @@ class Glance(ClusterCase):
         for words, meant in ((["statsu"], "status"), (["config", "histroy"], "history")):
             said = scrimplb(*words)
             self.assertEqual(said.returncode, MISUSED)
-            self.assertIn(f"did you mean '{meant}'?", said.stderr)
+            self.assertIn(f"Did you mean '{meant}'?", said.stderr)
         alone = subprocess.run([SCRIMPLB], cwd=self.cluster.directory, capture_output=True,
                                text=True, check=False, env={"PATH": os.environ["PATH"]})
         self.assertEqual(alone.returncode, MISUSED)

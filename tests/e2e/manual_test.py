@@ -147,7 +147,7 @@ class TheProgram:
     def complaints(self, commands):
         """What it says to each about its arguments; nothing, if it takes them."""
         for said in self.outputs(commands):
-            misused = re.search(r"(Run with --help|^usage: |there is no ')(?s:.*)^status 2$",
+            misused = re.search(r"(^For help, run: |^usage: |there is no ')(?s:.*)^status 2$",
                                 said, re.M)
             yield said.splitlines()[0] if misused else ""
 
@@ -307,7 +307,7 @@ class Commands(unittest.TestCase):
         program = TheProgram(tempfile.mkdtemp())  # Which goes with its mounts.
         wrong = ("status --colour", "statuses", "check-nginx --colour a", "maint off --reason x")
         for complaint in program.complaints([["scrimplb", *words.split()] for words in wrong]):
-            self.assertRegex(complaint, "not expected|there is no '|there is no option")
+            self.assertRegex(complaint, "has no flag|there is no (command|option|')")
         # The Compose service has the same name as the program.
         texts = {page: text.replace("docker compose exec scrimplb ", "")
                  for page, text in TEXTS.items()}
@@ -317,7 +317,7 @@ class Commands(unittest.TestCase):
     def test_dev_takes_them(self):
         dev = Dev(self.enterContext(tempfile.TemporaryDirectory()))
         wrong = ("tset", "e2e nothing", "bench nobody", "demo --twice", "fuzz 30 nothing",
-                 "test --part 0", "test --all --part 1", "unit nothing",
+                 "test --job weekly", "test --all --job aws", "unit nothing",
                  "e2e life --half", "package --arch mips", "lint --none",
                  "release --arch mips", "release --url example.com", "release --sign")
         self.assertTrue(all(dev.complaints([["./dev", *words.split()] for words in wrong])))

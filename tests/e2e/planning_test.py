@@ -76,11 +76,8 @@ class OneBalancer(Planning):
         self.assertNotIn("is served", output)
         self.assertIn("is a machine", self.scrimplb(self.lb, "rm", "LB1", status=1))
 
-    def test_a_hint_is_a_valid_command_without_invented_domains(self):
-        for guess in ("--tls internal", "--tls me@example.org", "--tls cert.pem key.pem"):
-            output = self.scrimplb(self.lb, "serve", WEB, "8080", *guess.split(), status=USAGE)
-            self.assertNotIn("scrimplb serve", output)
-        output = self.scrimplb(self.lb, "logs", "--tail", "20", status=USAGE)
+    def test_a_flag_names_the_argument_that_it_needs(self):
+        output = self.scrimplb(self.lb, "logs", "--lines", "20", status=USAGE)
         self.assertIn("--lines requires site", output)
 
     def test_dry_run_shows_the_difference_that_the_command_then_makes(self):

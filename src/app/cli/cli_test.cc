@@ -66,6 +66,7 @@ TEST(CommandLine, suggests_a_spelling_or_a_page_and_never_a_command) {
     EXPECT_EQ(usage_error({"statsu"}), "there is no command 'statsu'. Did you mean 'status'?");
     EXPECT_EQ(usage_error({"config", "histroy"}),
               "there is no command 'config histroy'. Did you mean 'history'?");
+    EXPECT_EQ(usage_error({"seed", "show"}), "there is no command 'seed show'.");
     EXPECT_EQ(usage_error({"qwertz", "a.example", "80"}), "there is no command 'qwertz'.");
     EXPECT_EQ(usage_error({"remove", "a.example"}),
               "there is no command 'remove'. See `scrimplb help unserve`.");

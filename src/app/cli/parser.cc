@@ -41,6 +41,11 @@ Result<std::string> switch_value(const std::string& flag, const std::string& typ
     return fail(flag + " is a switch, so its value must be true or false, not " + in_quotes(typed));
 }
 
+/// Option::get_name() is empty for a hidden option.
+std::string long_name(const CLI::Option& option) {
+    return "--" + option.get_single_name();
+}
+
 std::vector<std::string_view> command_names(const CLI::App& parent) {
     std::vector<std::string_view> names;
     for (const CLI::App* const each : parent.get_subcommands({})) names.push_back(each->get_name());
@@ -78,15 +83,16 @@ class WordChecker {
         const auto found = std::ranges::find_if(
             commands, [&word](const CLI::App* each) { return each->check_name(word); });
         if (found == commands.end()) {
+            const auto advice = name_.empty() ? plan::advice_for_command : plan::spelling_advice;
             return fail(fmt::format("there is no command {}.{}",
                                     in_quotes(trimmed(name_ + " " + word)),
-                                    plan::advice_for_command(word, command_names(*command_))));
+                                    advice(word, command_names(*command_))));
         }
         command_ = *found;
         name_ += " " + command_->get_name();
         values_.erase(command_->get_parent()->get_help_ptr());
         if (values_.empty()) return {};
-        return fail(fmt::format("write {} after the command", values_.begin()->first->get_name()));
+        return fail(fmt::format("write {} after the command", long_name(*values_.begin()->first)));
     }
 
     Result<void> check_flag() {
@@ -105,7 +111,7 @@ class WordChecker {
         if (option->get_items_expected_max() == 0) {
             const Result<std::string> state = switch_value(flag, value.value_or("true"));
             if (!state) return tl::unexpected(state.error());
-            if (value) word = option->get_name() + "=" + *state;
+            if (value) word = long_name(*option) + "=" + *state;
             return check_not_repeated(*option, *state);
         }
         if (value) {
@@ -126,7 +132,7 @@ class WordChecker {
         const std::string& first = values_.try_emplace(&option, value).first->second;
         // Without a command, the last value applies, as it does in the Go program.
         if (first == value || name_.empty()) return {};
-        return fail(option.get_name() + " is given twice, with different values");
+        return fail(long_name(option) + " is given twice, with different values");
     }
 
     [[nodiscard]] Result<void> unknown_flag(const std::string& flag) const {

@@ -65,6 +65,10 @@ void add_setup_verb(CLI::App& setup, bool is_balancer, Verbs& verbs) {
             ->add_option("--email", arguments->options.email,
                          "The contact address of the ACME account, which some certificate "
                          "authorities require")
+            ->check([](const std::string& typed) {
+                const bool is_valid = typed.empty() || typed.find('@') != std::string::npos;
+                return is_valid ? "" : "an email address must contain @";
+            })
             ->type_name("ADDRESS");
         command
             ->add_option("--public-dns", arguments->public_dns,

@@ -55,11 +55,15 @@ std::string advice_for(std::string_view typed, std::span<const OtherToolsWords> 
         return row.help.ends_with(".md") ? fmt::format(" See /usr/share/doc/scrimplb/{}.", row.help)
                                          : fmt::format(" See `scrimplb help {}`.", row.help);
     }
-    const auto meant = nearest(word, known);
-    return meant ? fmt::format(" Did you mean '{}'?", *meant) : "";
+    return spelling_advice(word, known);
 }
 
 }  // namespace
+
+std::string spelling_advice(std::string_view word, std::span<const std::string_view> known) {
+    const auto meant = nearest(word, known);
+    return meant ? fmt::format(" Did you mean '{}'?", *meant) : "";
+}
 
 std::string advice_for_command(std::string_view word, std::span<const std::string_view> known) {
     return advice_for(word, other_commands, known);

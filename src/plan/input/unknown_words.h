@@ -10,6 +10,9 @@
 namespace scrimp::plan {
 
 /// Returns a sentence with a leading space, or an empty string. `known` are the valid words.
+[[nodiscard]] std::string spelling_advice(std::string_view word,
+                                          std::span<const std::string_view> known);
+/// The same for a top-level command, which may also be a word of another tool.
 [[nodiscard]] std::string advice_for_command(std::string_view word,
                                              std::span<const std::string_view> known);
 /// The same for a flag without its dashes, or for a key of `set`.
