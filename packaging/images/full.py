@@ -82,9 +82,10 @@ def add_scripts(root: pathlib.Path) -> None:
     for source, path in {"scrimplb-boot": "usr/lib/scrimplb/scrimplb-boot",
                          "scrimplb-permissions": "usr/lib/scrimplb/scrimplb-permissions",
                          "container/nginx.conf": "etc/nginx/nginx.conf",
-                         "../docs/troubleshooting.md": "usr/share/doc/scrimplb/troubleshooting.md",
                          "../LICENSE": "usr/share/doc/scrimplb/copyright"}.items():
         copy(root, SOURCES / source, path)
+    for page in (SOURCES / "../docs").glob("*.md"):  # Messages name these pages.
+        copy(root, page, f"usr/share/doc/scrimplb/{page.name}")
 
 
 def main(build: str, out: str) -> None:

@@ -21,8 +21,6 @@ constexpr auto unit_commands = std::to_array<std::pair<std::string_view, std::st
 });
 
 constexpr auto other_commands = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {" (on a balancer, the proxy keeps running)", " and its proxy"},
-    {"The node runs as a systemd service", "The node runs in a container"},
     {"sudo scrimplb", "scrimplb"},
     {"start it (with systemd", "start it (on the host"},
     {"Turn it on as root with", "Turn it on as root on the host with"},
@@ -30,28 +28,10 @@ constexpr auto other_commands = std::to_array<std::pair<std::string_view, std::s
     {"systemctl start scrimplb-conntrack`",
      "sed -i 'p;s/_max=/_buckets=/' /etc/sysctl.d/zz-conntrack.conf && "
      "echo nf_conntrack >/etc/modules-load.d/conntrack.conf && sysctl --system` on the host"},
-    {"Give your user access to it, once", "Enable it over TCP, and print its token"},
     {"sudo usermod -aG scrimplb $USER",
      "scrimplb set admin-listen 127.0.0.1:9990 && docker compose exec scrimplb cat "
      "/data/state/admin-token"},
     {"9990:/run/scrimplb/admin.sock", "9990:127.0.0.1:9990"},
-});
-
-/// A hint that contains one of these commands is replaced as a whole.
-constexpr auto package_hints = std::to_array<std::pair<std::string_view, const char*>>({
-    {"  tar -czf /root/scrimplb.tgz",
-     "A backup is a copy of the volume. It contains private keys, so keep it secret:\n  docker "
-     "compose cp scrimplb:/data backup\n"},
-    {"  tar -xzf ",
-     "To restore a backup, copy it into a new volume:\n  docker compose create\n  docker compose "
-     "cp backup/. scrimplb:/data\n  docker compose up -d\n"},
-    {"  apt update && apt upgrade",
-     "With a release's Compose file, pull the newest image:\n  docker compose up -d --pull "
-     "always\nIn a clone, update it, then rebuild the image:\n  printf '\\n%s\\n' UPDATED=$(date "
-     "+%s) >>.env && "
-     "docker compose up -d --build\n"},
-    {"  apt purge ",
-     "To remove everything, including keys and certificates:\n  docker compose down --volumes\n"},
 });
 
 void replace_phrase(std::string& text, std::string_view phrase, std::string_view replacement) {
@@ -65,9 +45,6 @@ void replace_phrase(std::string& text, std::string_view phrase, std::string_view
 
 std::string with_container_commands(std::string text, const std::vector<std::string>& units) {
     if (text.find("docker compose") != std::string::npos) return text;
-    for (const auto& [command, hint] : package_hints) {
-        if (text.find(command) != std::string::npos) return hint;
-    }
     for (const auto& [command, replacement] : unit_commands) {
         for (const std::string& unit : units) {
             for (const char* const type : {".socket", ""})

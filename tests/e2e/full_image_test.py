@@ -138,8 +138,9 @@ class Short(ComposeCase):
 
     def check_dashboard(self, vps):
         self.assertNotIn(":9990", vps.machine.network.run("ss", "-ltn"))
-        for topic in ("dashboard", "backup", "restore", "upgrade", "uninstall", "restart"):
-            self.assertIn("docker compose", vps.try_run(f"scrimplb {topic}").stdout)
+        for topic in ("dashboard", "backup", "ssl"):
+            page = re.search(r"/\S+\.md", vps.try_run(f"scrimplb {topic}").stdout)[0]
+            vps.run(f"test -s {page}")
         _, token = map(vps.compose, commands_of("docker.md", "Open the dashboard"))
         vps.machine.network.run("curl", "--fail", "--noproxy", "*",
                                 "--oauth2-bearer", token, "http://127.0.0.1:9990/v1/status")
