@@ -214,7 +214,13 @@ class Docker(ComposeCase):
         home.folder = "/srv/clone"
         self.type(home, "echo UPDATED=next >>.env", "docker compose build")
         self.publish(home)
-        self.type(vps, command_of("docker.md", "docker compose up -d --pull"))
+        self.type(vps, command_of("docker.md", "docker compose pull"))
+        upgrade = command_of("docker.md", "docker compose run --rm")
+        broken = "/data/config/applications.d/broken.json"
+        self.type(vps, f"docker compose exec scrimplb sh -c 'echo \"# a note\" >{broken}'")
+        self.assertIn("broken.json: line 1", self.type(vps, f"{{ {upgrade}; }} 2>&1 || true"))
+        self.assertEqual(self.versions(vps), before, "the container was not replaced")
+        self.type(vps, f"docker compose exec scrimplb rm {broken}", upgrade)
         self.assertNotEqual(self.versions(vps), before)
         self.wait_for_sites(vps, "shop", "blog")
 
