@@ -53,6 +53,7 @@ class Acme(ClusterCase):
             cluster.wait_members(["b1", "balancer", "second"], node)
         wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test", path="/")[1], 20,
                    "the application answers")
+        cluster.nginx.wait_for_old_workers(20)
 
     @property
     def ports(self):
@@ -82,10 +83,8 @@ class Acme(ClusterCase):
         for port in self.ports:
             for host in NAMES:
                 self.assertEqual(self.get(port, host, TOKEN), (200, ANSWER))
-        # What is not ours goes on: to the application that has the port, or to HTTPS. A worker from
-        # before the application takes connections until it is told to quit.
-        wait_until(lambda: "b1" in self.get(self.ports[0], "plain.scrimp.test")[1], 5,
-                   "the application answers what is not ours")
+        # What is not ours goes on: to the application that has the port, or to HTTPS.
+        self.assertIn("b1", self.get(self.ports[0], "plain.scrimp.test")[1])
         self.assertEqual(self.get(self.ports[0], "shop.scrimp.test")[0], 301)
         self.assertNotEqual(self.ask("add", TOKEN, ANSWER + "\n").returncode, 0)
         # By no way does it reach an application that is closed to who asks.
