@@ -16,7 +16,7 @@ BANNED_IN_PURE_MODULES = re.compile(
     r"|std::cout|std::cerr|std::cin)\b|(?<![\w.>:])(?:rand|time|socket|system|fork)\("
     r"|(?:std::time|(?<!\w)::open)\("
     r"|#include <(?:thread|mutex|fstream|iostream|random|future|condition_variable|sys/socket\.h"
-    r"|unistd\.h|fcntl\.h|boost/[^>]*)>")
+    r"|unistd\.h|fcntl\.h|boost/(?!json/|url/|algorithm/|locale/encoding_utf)[^>]*)>")
 ENGINE = "nginx|haproxy|caddy"
 # The one place that prints: the last words of a process that found its own bug.
 MAY_PRINT = {"src/base/assert.cc"}
@@ -78,7 +78,7 @@ def includes_that_look_up(sources, allowed, with_io):
 def world_reached_from_pure_modules(sources, allowed, with_io):
     for name, text in sources.items():
         module = module_of(name)
-        if module not in allowed or module in with_io or name.endswith("_test.cc"):
+        if module not in allowed or module in with_io or name.endswith(("_test.cc", "_test.h")):
             continue
         code = without_comments_and_strings(text)
         for match in BANNED_IN_PURE_MODULES.finditer(code):

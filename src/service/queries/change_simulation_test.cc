@@ -1,7 +1,5 @@
 // Random changes, crashes, partitions and replaced machines, with clocks that are an hour apart.
-// SCRIMP_RUNS sets the number of seeds.
 #include <algorithm>
-#include <cstdlib>
 
 #include <gtest/gtest.h>
 
@@ -9,6 +7,7 @@
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
 #include "service/queries/change_cluster_test.h"
+#include "service/routing/model_seeds_test.h"
 #include "service/routing/route_index.h"
 
 namespace scrimp::service {
@@ -282,18 +281,17 @@ class ChangeSimulation {
 };
 
 TEST(SimulatedChanges, never_bring_back_an_older_value_and_converge) {
-    const char* const wanted = std::getenv("SCRIMP_RUNS");
-    const std::uint64_t runs = wanted == nullptr ? 8 : std::stoull(wanted);
+    const std::vector<std::uint64_t> seeds = model::seeds(8);
     std::size_t checks = 0;
     std::size_t concurrent = 0;
-    for (std::uint64_t seed = 1; seed <= runs; ++seed) {
+    for (const std::uint64_t seed : seeds) {
         ChangeSimulation simulation(seed);
         simulation.run();
         ASSERT_FALSE(HasFailure()) << "seed " << seed;
         checks += simulation.checks;
         concurrent += simulation.concurrent_checks;
     }
-    EXPECT_GT(concurrent, runs);
+    EXPECT_GT(concurrent, seeds.size());
     EXPECT_GT(checks, 2 * concurrent);
     RecordProperty("checks", std::to_string(checks));
     RecordProperty("concurrent", std::to_string(concurrent));

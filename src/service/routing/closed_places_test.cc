@@ -9,6 +9,7 @@
 #include <string>
 
 #include "service/routing/cluster_model_test.h"
+#include "service/routing/model_seeds_test.h"
 
 namespace scrimp::service {
 namespace {
@@ -109,7 +110,7 @@ TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::Range<std::uint64_t>(1, 61));
+INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::ValuesIn(model::seeds(60)));
 // In this run, a balancer remembers a machine that has given a guarded site up in the meantime.
 INSTANTIATE_TEST_SUITE_P(RareSeeds, ClosedPlacesOfAnyCluster, testing::Values(std::uint64_t{704}));
 
