@@ -3,7 +3,7 @@
     suites.py ctest BUILD        prints the suites as ctest's tests, for the build folder BUILD
     suites.py needs NAME…        prints what must be installed and built before these suites run
     suites.py file-needs FILE    prints the same for one file of tests/e2e, such as acme_test
-    suites.py parts              prints the numbers of the nightly parts
+    suites.py jobs               prints the names of the jobs
     suites.py parallel           prints the number of suites that run at the same time
 """
 
@@ -16,6 +16,7 @@ from collections.abc import Iterable, Iterator
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 TABLE = ROOT / "tests" / "suites.txt"
+JOBS = ("main", "ci", "nightly", "compilers", "systems", "aws", "full")
 ENGINES = ("nginx", "haproxy", "caddy")
 FLAGS = ("alone", "full", "slow", "optimized", "packages")
 SETTINGS = ("needs", "release", "lock", "shards")
@@ -104,7 +105,7 @@ def parse(text: str) -> Iterator[Suite]:
         if len(cells) != 6 or not all(cells[:3] + cells[4:]):
             raise ValueError(f"a row needs a name, job, cost, tests and subject: {line}")
         name, job, seconds, options, tests, subject = cells
-        if not re.fullmatch(r"main|ci|[1-9]\d*", job):
+        if job not in JOBS:
             raise ValueError(f"{name}: unknown job '{job}'")
         for option in options.split():
             key, _, value = option.partition("=")
@@ -116,10 +117,6 @@ def parse(text: str) -> Iterator[Suite]:
 
 def read_table() -> list[Suite]:
     return list(parse(TABLE.read_text(encoding="utf-8")))
-
-
-def parts_of(suites: Iterable[Suite]) -> list[int]:
-    return sorted({int(suite.job) for suite in suites if suite.job.isdigit()})
 
 
 def ctest_entry(suite: Suite, build: str) -> str:
@@ -180,8 +177,8 @@ def main(verb: str = "", *arguments: str) -> None:
         lines = [need for suite in suites if "full" not in suite.options
                  and {name.partition(".")[0] for name in suite.python_names} & set(arguments)
                  for need in needs_of(suite)]
-    elif verb == "parts":
-        lines = list(map(str, parts_of(suites)))
+    elif verb == "jobs":
+        lines = list(JOBS)
     elif verb == "parallel":
         lines = [str(PARALLEL_SUITES)]
     else:

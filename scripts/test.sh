@@ -14,6 +14,7 @@ take_test_build() {
 }
 
 suites() {
+    command -v python3 >/dev/null || install_missing python3 >&2
     python3 -B scripts/suites.py "$@"
 }
 
@@ -87,23 +88,23 @@ run_proxies() {
     as_root env "PATH=$PATH:/usr/sbin" "SCRIMPLB=$SCRIMPLB" scripts/proxies.sh "$@"
 }
 
-# run_tests [--sanitize] [--extended | --all | --part NUMBER] [OPTION of ctest…]
+# run_tests [--sanitize] [--extended | --all | --job NAME] [OPTION of ctest…]
 run_tests() {
-    local job jobs=main options=() status=0 parts
+    local job jobs=main options=() status=0 known
     take_test_build "$@"
     set -- "${arguments[@]}"
-    parts=$(suites parts | paste -sd ' ')
+    known=$(suites jobs | paste -sd ' ')
     while [ $# -gt 0 ]; do
-        if [[ $1 =~ ^--(extended|all|part(=.*)?)$ && $jobs != main ]]; then
-            refuse "choose only one of --extended, --all and --part"
+        if [[ $1 =~ ^--(extended|all|job(=.*)?)$ && $jobs != main ]]; then
+            refuse "choose only one of --extended, --all and --job"
         fi
         case $1 in
             --extended) jobs=ci test_build=dev ;;
-            --all) jobs="main ci $parts" test_build=dev ;;
-            --part | --part=*)
-                if [ "$1" = --part ]; then jobs=${2:-} && shift; else jobs=${1#*=}; fi
-                [[ $jobs =~ ^[0-9]+$ && " $parts " = *" $jobs "* ]] ||
-                    refuse "there is no part '$jobs'; these are: $parts"
+            --all) jobs=$known test_build=dev ;;
+            --job | --job=*)
+                if [ "$1" = --job ]; then jobs=${2:-} && shift; else jobs=${1#*=}; fi
+                [[ $jobs =~ ^[a-z]+$ && " $known " = *" $jobs "* ]] ||
+                    refuse "there is no job '$jobs'; these are: $known"
                 test_build=dev
                 ;;
             *) options+=("$1") ;;
@@ -128,6 +129,10 @@ report_step() {
     printf '== [%d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
+is_ci_job() {
+    [[ $job = main || $job = ci || $job = 'main|ci' ]]
+}
+
 # run_job JOB: installs and builds what the job's suites need, and runs them. A failed suite sets
 # `status` of run_tests, and a failed build ends the script.
 run_job() {
@@ -136,21 +141,21 @@ run_job() {
     setup unit "$test_build"
     build "$test_build" build.ninja >/dev/null # This registers changes of the table with ctest.
     mapfile -t names < <(selected_names)
-    [ ${#names[@]} -gt 0 ] || refuse "no test matches; --all searches the nightly parts too"
+    [ ${#names[@]} -gt 0 ] || refuse "no test matches; --all searches the longer jobs too"
     needs=$(suites needs "${names[@]}")
     prepare_job
 
-    # The end-to-end suites mostly wait, so the remaining programs are compiled meanwhile. A nightly part
+    # The end-to-end suites mostly wait, so the remaining programs are compiled meanwhile. A longer job
     # may measure times, and waits for the compiler first.
     # shellcheck disable=SC2046  # These are lists of words.
     scripts/idle.sh scripts/prebuild.sh "$test_build" "$(needed program | paste -sd ' ')" $(needed release) \
         >"$log" 2>&1 &
     builder=$!
-    if [[ $job =~ [0-9] ]]; then follow_build "$builder" "$log"; fi
+    if ! is_ci_job; then follow_build "$builder" "$log"; fi
     report_step "job $job, step 2 of 4: running the end-to-end tests"
     run_ctest -L early
     report_step "job $job, step 3 of 4: building the remaining tests"
-    if [[ ! $job =~ [0-9] ]]; then follow_build "$builder" "$log"; fi
+    if is_ci_job; then follow_build "$builder" "$log"; fi
     report_step "job $job, step 4 of 4: running the remaining tests"
     run_ctest -LE early
 }

@@ -33,7 +33,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # The upgrade tests build released commits.
+          fetch-depth: 0 # The upgrade tests build the latest release.
       - uses: ./.github/actions/prepare
         with:
           cache: ci-${{ matrix.debian }}
@@ -41,27 +41,16 @@ jobs:
       - run: ./dev demo --once
       - run: .ci/run
 
-  parts:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+  # Each job has a runner to itself, so the full forms measure their times undisturbed.
+  long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
     runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      numbers: ${{ steps.table.outputs.numbers }}
-    steps:
-      - uses: actions/checkout@v4
-      - id: table
-        run: echo "numbers=[$(python3 scripts/suites.py parts | paste -sd ,)]" >>"$GITHUB_OUTPUT"
-
-  # Each part has a runner to itself, so the full forms measure their times undisturbed.
-  nightly:
-    needs: parts
-    runs-on: ubuntu-24.04
-    timeout-minutes: 70 # The suites have 40 minutes. The rest is for a build without a cache.
+    timeout-minutes: 300 # The suites have four hours. The rest is for a build without a cache.
     strategy:
       fail-fast: false
       matrix:
         debian: [12, 13]
-        part: ${{ fromJSON(needs.parts.outputs.numbers) }}
+        job: ${{ fromJSON(github.event_name == 'schedule' && '["nightly"]' || '["nightly", "compilers", "systems", "aws", "full"]') }}
     container:
       image: debian:${{ matrix.debian }}
       options: --privileged --init
@@ -72,15 +61,15 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
         with:
-          cache: part-${{ matrix.part }}-${{ matrix.debian }}
+          cache: ${{ matrix.job }}-${{ matrix.debian }}
           fallback: ci-${{ matrix.debian }}
-      - run: ./dev test --part ${{ matrix.part }}
+      - run: ./dev test --job ${{ matrix.job }}
         env:
           SCRIMP_STRICT_SKIPS: 1
 
   release:
     if: github.ref_type == 'tag' && startsWith(github.ref_name, 'v')
-    needs: test
+    needs: [test, long]
     uses: ./.github/workflows/release.yml
     permissions:
       contents: read

@@ -13,7 +13,7 @@ fi
 # Succeeds if the suite downloads packages. One that boots machines isolates itself afterwards.
 needs_internet() {
     case ${SCRIMP_WHOLE:-}:$* in
-    1:* | *bare_root_test* | *package_test* | *week_test* | *release_systemd_test* | *vite_test* | \
+    1:* | *package_test* | *week_test* | *release_systemd_test* | *vite_test* | \
         *small_build_test* | *" tunnel_test"*) return ;;
     esac
     for word; do

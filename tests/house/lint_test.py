@@ -112,7 +112,7 @@ def batches(sources, folder):
                           for word in shlex.split(command["command"])
                           if word.startswith(("-D", "-I", "-std")))
     # The dev build checks warnings, and the release build checks the product's format strings.
-    # The format strings of tests are checked when they run, and by the nightly g++ build.
+    # The format strings of tests are checked when they run, and by the g++ build.
     flags |= dict.fromkeys(["-w", "-DFMT_CONSTEVAL="])
     flags[f"-I{ROOT}"] = None  # For headers of the simulator.
     shutil.rmtree(folder, ignore_errors=True)

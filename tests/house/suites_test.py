@@ -17,7 +17,8 @@ sys.path[:0] = [str(ROOT / "scripts"), *(str(ROOT / "tests" / folder) for folder
 import suites  # noqa: E402
 
 TABLE = suites.read_table()
-PART_SECONDS_MAX = 40 * 60
+CI_RUN_SECONDS = 50 * 60
+JOB_SECONDS_MAX = 4 * 60 * 60
 RUN_BY_LINT = {"lint_test"}
 
 
@@ -128,13 +129,18 @@ class Jobs(unittest.TestCase):
         names = [suite.name for suite in TABLE]
         self.assertEqual({name for name in names if names.count(name) > 1}, set())
 
-    def test_full_forms_run_only_in_nightly_parts(self):
+    def test_ci_runs_no_full_form(self):
         self.assertEqual([suite.name for suite in TABLE
-                          if "full" in suite.options and not suite.job.isdigit()], [])
+                          if "full" in suite.options and suite.job in ("main", "ci")], [])
 
-    def test_each_part_fits_into_its_time(self):
-        for part in suites.parts_of(TABLE):
-            self.assertLessEqual(seconds_of(TABLE, str(part)), PART_SECONDS_MAX, f"part {part}")
+    def test_ci_and_the_nightly_job_take_four_hours_at_most(self):
+        self.assertLessEqual(CI_RUN_SECONDS + seconds_of(TABLE, "nightly"), JOB_SECONDS_MAX)
+
+    def test_each_job_fits_on_one_runner_and_is_in_the_workflow(self):
+        workflow = (ROOT / ".github/workflows/ci.yml").read_text()
+        for job in suites.JOBS[2:]:
+            self.assertLessEqual(seconds_of(TABLE, job), JOB_SECONDS_MAX, job)
+            self.assertIn(f'"{job}"', workflow)
 
     def test_ci_upgrades_from_the_latest_release(self):
         latest = importlib.import_module("harness.released").LATEST_RELEASE

@@ -18,6 +18,11 @@ runs:
         apt-get install -y --no-install-recommends ccache bzip2 zstd
         echo "CCACHE_DIR=/var/cache/ccache" >>"$GITHUB_ENV"
         echo "CCACHE_MAXSIZE=800M" >>"$GITHUB_ENV"
+    # Ubuntu 24.04 denies user namespaces to ordinary users, and rootless Podman needs them.
+    - shell: bash
+      run: |
+        setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+        [ ! -e $setting ] || echo 0 >$setting
     # actionlint, OpenTofu, moto and Traefik come from conda-forge.
     - uses: mamba-org/setup-micromamba@v2
       with:

@@ -5,7 +5,7 @@ import os
 import unittest
 
 WHOLE = os.environ.get("SCRIMP_WHOLE") == "1"
-"""True in the full form, which `./dev e2e NAME --full` and the nightly parts run."""
+"""True in the full form, which `./dev e2e NAME --full` and the rows marked `full` run."""
 
 slow = unittest.skipUnless(WHOLE or os.environ.get("SCRIMP_ALL") == "1",
                            "only ./dev test --all has time for it")
