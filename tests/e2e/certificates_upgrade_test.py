@@ -1,5 +1,5 @@
-"""A balancer of the latest release with 20 certificates is upgraded under load, and then rolled back
-to a generation that the release has stored. It runs as the packages run it."""
+"""A balancer of the latest release with 20 certificates is upgraded under load, and then rolled
+back to a generation that the release has stored. It runs as the packages run it."""
 
 import os
 import pathlib

@@ -1,5 +1,6 @@
-"""A machine that moved from other proxies with version 0.2.0 serves the same sites after an upgrade,
-and needs no confirmation. That release has written the sample for the containers of this test."""
+"""A machine that moved from other proxies with version 0.2.0 serves the same sites after an
+upgrade, and needs no confirmation. That release has written the sample for this test's containers.
+"""
 
 import pathlib
 import unittest

@@ -17,9 +17,8 @@ namespace scrimp::app {
 [[nodiscard]] bool is_name_contested(const NodeClient& node);
 
 /// Waits until the node has found a balancer and no other node claims its name, and returns the
-/// name, which the node then keeps. The plan cannot rule out a conflict if the
-/// machine joins without an invitation, or if two machines join at once. The
-/// node then renames itself.
+/// name, which the node then keeps. The plan cannot rule out a conflict if the machine joins
+/// without an invitation, or if two machines join at once. The node then renames itself.
 [[nodiscard]] Result<std::string> await_unique_name(const Config& config, const NodeClient& node,
                                                     const CommandOptions& command);
 

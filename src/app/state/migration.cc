@@ -64,9 +64,10 @@ Result<void> migrate_state(const std::string& directory, const std::string& node
         const auto text = runtime::read_file(path, service::memory_bytes_max).value_or("");
         const auto migrated = migrated_snapshot(text.value_or(""));
         if (!migrated) continue;
-        if (const Result<void> written = runtime::replace_file(path, *migrated); !written)
+        if (const Result<void> written = runtime::replace_file(path, *migrated); !written) {
             return fail("cannot convert the state of an earlier version: " +
                         written.error().message);
+        }
     }
     return {};
 }

@@ -155,9 +155,10 @@ void Registry::State::settle_logins(RoutingTable& next, TableBuild& build,
                                        "' is not served, so " +
                                        (route.lacks_login ? "all that needs a login" : "the site") +
                                        " is closed; " + login.error().message;
-            for (const Upstream& each : route.upstreams)
+            for (const Upstream& each : route.upstreams) {
                 build.refusals.add(each.member_name, site.name.text(),
                                    {RefusalKind::MissingLogin, reason});
+            }
             continue;
         }
         if (is_closed_by(logins, site)) {
