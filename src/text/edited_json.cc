@@ -1,4 +1,5 @@
 // Reads JSON with comments and trailing commas through Boost.JSON.
+#include <bit>
 #include <cmath>
 #include <string>
 #include <utility>
@@ -82,6 +83,41 @@ std::string syntax_error_at(std::string_view text, std::size_t offset) {
     return "unexpected " + in_quotes(rest.substr(0, 1));
 }
 
+/// Reads a text that may have comments and trailing commas.
+class EditedJsonParser : public boost::json::basic_parser<BoostJsonEvents> {
+  public:
+    explicit EditedJsonParser(const JsonLimits& limits) : basic_parser(options(limits), limits) {}
+
+  private:
+    static boost::json::parse_options options(const JsonLimits& limits) {
+        boost::json::parse_options options;
+        options.max_depth = limits.depth_max + 1;  // The builder reports this limit.
+        options.allow_comments = true;
+        options.allow_trailing_commas = true;
+        return options;
+    }
+};
+
+/// Returns the length of the longest prefix that more text could make valid.
+std::size_t valid_prefix_size(std::string_view text, const JsonLimits& limits) {
+    std::size_t valid = 0;
+    for (std::size_t step = std::bit_floor(text.size()); step > 0; step /= 2) {
+        if (valid + step > text.size()) continue;
+        boost::system::error_code error;
+        EditedJsonParser(limits).write_some(true, text.data(), valid + step, error);
+        if (!error) valid += step;
+    }
+    return valid;
+}
+
+bool has_only_comments(const std::string& text) {
+    const Secret completed(text + "\n[]");
+    boost::system::error_code error;
+    EditedJsonParser(JsonLimits{})
+        .write_some(false, completed.text().data(), completed.text().size(), error);
+    return !error;
+}
+
 }  // namespace
 
 Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits) {
@@ -92,16 +128,15 @@ Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits)
     const Secret secret(*std::move(decoded));
     const std::string& text = secret.text();
 
-    boost::json::parse_options options;
-    options.max_depth = limits.depth_max + 1;  // The builder reports this limit.
-    options.allow_comments = true;
-    options.allow_trailing_commas = true;
-    boost::json::basic_parser<BoostJsonEvents> parser(options, limits);
+    EditedJsonParser parser(limits);
     boost::system::error_code error;
-    const std::size_t offset = parser.write_some(false, text.data(), text.size(), error);
+    std::size_t offset = parser.write_some(false, text.data(), text.size(), error);
+    // Boost.JSON returns an offset outside the text if a slash before a value begins no comment, or
+    // one that does not end.
+    if (offset > text.size()) offset = valid_prefix_size(text, limits);
 
     JsonBuilder& builder = parser.handler().builder;
-    if (builder.is_empty() && offset == text.size()) return fail("is empty");
+    if (builder.is_empty() && has_only_comments(text)) return fail("is empty");
     if (!error && offset == text.size()) return builder.take_root();
     const std::string position = text_position(text, offset) + ": ";
     if (!builder.error().empty()) return fail(position + builder.error());

@@ -4,6 +4,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace scrimp {
 namespace {
@@ -33,7 +34,7 @@ TEST(EditedJson, has_the_values_of_strict_json) {
 }
 
 TEST(EditedJson, is_empty_without_a_value) {
-    for (const char* const text : {"", "\n \n", "\xef\xbb\xbf", "// nothing yet\n"})
+    for (const char* const text : {"", "\n \n", "\xef\xbb\xbf", "// nothing yet\n", "// nothing"})
         EXPECT_EQ(outcome(text), "is empty");
 }
 
@@ -41,6 +42,11 @@ TEST(EditedJson, is_rejected_with_the_line_and_the_cause) {
     for (const auto& [text, cause] : std::initializer_list<std::pair<const char*, const char*>>{
              {"{\"a\": \"secret\"\n\"b\": 1}", "a comma or a colon is missing"},
              {"{\n\"a\" \"secret\"}", "a comma or a colon is missing"},
+             {"{\"a\":\n/secret/path}", "not in double quotes"},
+             {"[\n/secret]", "not in double quotes"},
+             {"\n/secret", "must begin with { or ["},
+             {"{\"a\":\n/* secret", "the file ends before"},
+             {"/* secret\n{}", "the file ends before"},
              {"[1\n2]", "a comma is missing"},
              {"{\nsecret: 1}", "not in double quotes"},
              {"[\n“secret”]", "typographic quotes"},
@@ -63,6 +69,22 @@ TEST(EditedJson, is_rejected_with_the_line_and_the_cause) {
         EXPECT_TRUE(message.starts_with("line 2, column ")) << text << ": " << message;
         EXPECT_NE(message.find(cause), std::string::npos) << text << ": " << message;
         EXPECT_EQ(message.find("secret"), std::string::npos) << message;
+    }
+}
+
+TEST(EditedJson, gives_every_short_text_a_value_or_a_cause) {
+    const std::string_view alphabet = "{}[],:\"\\/*\n1a";
+    std::vector<std::string> texts{""};
+    for (std::size_t i = 0; texts[i].size() < 4; ++i) {
+        for (const char next : alphabet) texts.push_back(texts[i] + next);
+    }
+    for (const std::string& text : texts) {
+        for (const char* const before : {"", "{\"a\":"}) {
+            const auto json = parse_edited_json(before + text, {});
+            EXPECT_TRUE(json || json.error().message == "is empty" ||
+                        json.error().message.starts_with("line "))
+                << text;
+        }
     }
 }
 
