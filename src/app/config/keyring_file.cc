@@ -86,13 +86,11 @@ std::optional<wire::Keyring> keys_of_lines(std::string_view text) {
 }  // namespace
 
 Result<wire::Keyring> parse_keyring(std::string_view text) {
+    // `scrimplb keygen` prints a bare key. As JSON, one that begins with "7//" would be a number.
+    if (auto keys = keys_of_lines(text)) return *std::move(keys);
     auto json =
         parse_edited_json(text, {.bytes_max = file_bytes_max, .depth_max = 2, .values_max = 100});
-    if (!json) {
-        // One key alone is what scrimplb keygen prints.
-        if (auto keys = keys_of_lines(text)) return *std::move(keys);
-        return fail(json.error().message + "; a keyring is " + std::string(form));
-    }
+    if (!json) return fail(json.error().message + "; a keyring is " + std::string(form));
     Result<wire::Keyring> keys = keys_of(*json);
     for (Json& entry : *json) {
         if (entry.is_string()) wipe(entry.get_ref<std::string&>());

@@ -128,6 +128,13 @@ TEST_F(KeyringFile, may_have_a_key_on_each_line) {
     EXPECT_FALSE(parse_keyring(one + "\nsecret\n"));
 }
 
+TEST_F(KeyringFile, may_hold_a_bare_key_that_begins_like_json) {
+    for (std::string key : {"/a", "//", "7//", "null//"}) {
+        key.resize(32, 'A');
+        EXPECT_EQ(parse_keyring(key + "\n").value(), parse_key(key).value()) << key;
+    }
+}
+
 TEST_F(KeyringFile, may_hold_one_key_alone_in_any_encoding) {
     const std::string alone = std::string(key16) + "\n";
     std::string wide = "\xff\xfe";
