@@ -123,6 +123,7 @@ class Service:
             ready.bind(str(machine.file(path)))
             machine.file(path).chmod(0o666)
             ready.settimeout(START_SECONDS)
+            earlier = len(machine.log())
             self._process = machine.start(
                 *as_user, "sh", "-c", f"exec {unit.last('ExecStart')}", NOTIFY_SOCKET=path,
                 **environment)
@@ -130,7 +131,8 @@ class Service:
                 wait_until(lambda: b"READY=1" in ready.recv(4096).splitlines(), START_SECONDS,
                            f"{name} is ready")
             except NotInTime as late:
-                raise NotInTime(f"{late}\n{machine.log()}") from None
+                raise NotInTime(f"{late}; exit code {self._process.exit_code}\n"
+                                f"{machine.log()[earlier:]}") from None
 
     def reload(self):
         self._machine.root.run("env", f"MAINPID={self._process.pid}", "sh", "-ec",
