@@ -106,14 +106,14 @@ class Product(abc.ABC):
                 wait_until(lambda: self.get(site), START_SECONDS,
                            f"{self.name} presents the certificate of {site.domain}", every=0.2)
 
+    def create_folder(self, folder: str) -> None:
+        self.file(folder).mkdir(parents=True, exist_ok=True)
+        self.file(f"{folder}/index.html").write_text(origin.BODY)
+
     def _write(self, path: str, text: str) -> None:
         """Writes the file outside of its folder and then moves it there, as deployment tools do."""
         self.file("/etc/next").write_text(text)
         self.file("/etc/next").rename(self.file(path))
-
-    def _create_folder(self, site: Site) -> None:
-        self.file(site.folder).mkdir(parents=True, exist_ok=True)
-        self.file(f"{site.folder}/index.html").write_text(origin.BODY)
 
     def _install_certificates(self, sites: list[Site]) -> list[str]:
         """Removes all other certificates, and returns the paths of those of `sites`."""
@@ -135,13 +135,7 @@ class ScrimpLb(Product):
     """The hash that `scrimplb set` has created. The rivals use it too."""
 
     def start(self, sites: list[Site]) -> None:
-        self.machine.systemctl("start", "scrimplb")
-        self.machine.start_nginx()
-        self.machine.systemctl("start", "scrimplb-activate.socket")
-        self.shell("scrimplb setup balancer")
-        self.machine.systemctl("stop", "scrimplb")
-        self._use_own_certificates()
-        self._install_certificates(sites)
+        self._set_up(sites)
         for site in sites:
             self.add_site(site)
         self.machine.systemctl("start", "scrimplb")
@@ -150,15 +144,23 @@ class ScrimpLb(Product):
         for site in sites:
             self._set_options(site)
 
+    def start_with_files(self, sites: dict[Site, dict[str, object]]) -> None:
+        """Starts with these options in the sites' files. The sites need not be served on return."""
+        self._set_up(list(sites))
+        for site, options in sites.items():
+            self.write_site(site, options)
+        self.machine.systemctl("start", "scrimplb")
+
     def add_site(self, site: Site) -> None:
         if not site.folder:
             self.write_site(site, {})
         self.sites.append(site)
 
     def write_site(self, site: Site, options: dict[str, object]) -> None:
-        """Writes the file that `scrimplb serve` would write."""
+        """Writes the file that `scrimplb serve` would write. None removes a key."""
+        keys = {"domains": [site.domain], "application-port": site.port, **options}
         self._write(self._site_path(site), json.dumps(
-            {"domains": [site.domain], "application-port": site.port, **options}))
+            {key: value for key, value in keys.items() if value is not None}))
 
     def reconfigure(self, sites: list[Site], spare: list[Site]) -> None:
         for site in set(self.sites) - set(sites):
@@ -172,10 +174,21 @@ class ScrimpLb(Product):
         return f"{package} with {self.shell('nginx -v').split()[-1]}"
 
     def nginx_pids(self) -> list[int]:
-        return [pid for pid in self.pids() if usage.title_of(pid).startswith("nginx:")]
+        """Includes a running configuration check."""
+        return [pid for pid in self.pids() if usage.name_of(pid) == "nginx"]
 
     def old_workers(self) -> int:
         return sum("is shutting down" in usage.title_of(pid) for pid in self.pids())
+
+    def _set_up(self, sites: list[Site]) -> None:
+        """Leaves nginx running, the node stopped, and the certificates of `sites` installed."""
+        self.machine.systemctl("start", "scrimplb")
+        self.machine.start_nginx()
+        self.machine.systemctl("start", "scrimplb-activate.socket")
+        self.shell("scrimplb setup balancer")
+        self.machine.systemctl("stop", "scrimplb")
+        self._use_own_certificates()
+        self._install_certificates(sites)
 
     def _set_options(self, site: Site) -> None:
         """Uses the commands that an operator would type."""
@@ -190,7 +203,7 @@ class ScrimpLb(Product):
         if site.forward_auth:
             run(f"set {site.domain} forward-auth {LOGIN.domain}{origin.CHECK_PATH}")
         if site.folder:
-            self._create_folder(site)
+            self.create_folder(site.folder)
             run(f"serve {site.domain} {site.folder}")
         if site.response_header:
             run(f"set {site.domain} response-headers '{': '.join(site.response_header)}'")
@@ -280,7 +293,7 @@ class Caddy(Rival):
         self.reconfigure(sites, [])
         for site in sites:
             if site.folder:
-                self._create_folder(site)
+                self.create_folder(site.folder)
         self._write("/etc/caddy/Caddyfile", self._caddyfile())
         self.machine.systemctl("start", "caddy")
 

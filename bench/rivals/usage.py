@@ -39,6 +39,14 @@ def title_of(pid: int) -> str:
         return ""
 
 
+def name_of(pid: int) -> str:
+    """Returns the name of a process's program, or an empty string if the process has ended."""
+    try:
+        return pathlib.Path(f"/proc/{pid}/comm").read_text().strip()
+    except OSError:
+        return ""
+
+
 def cpu_seconds(pids: Iterable[int], with_children: bool = True) -> float:
     """`with_children` includes child processes that have ended, such as old nginx workers."""
     total = 0.0
@@ -65,16 +73,23 @@ def resident_file_pages(pid: int) -> Iterator[tuple[str, str, int]]:
                     yield device, inode, page
 
 
-def memory_of(pids: Iterable[int]) -> Memory:
-    """Private memory is Pss_Anon. The total is the PSS that the processes would have if no other
-    process used their program files and libraries: each resident page counts once, in full. The
-    kernel's own PSS would depend on the other products and on the benchmark's clients."""
-    private_bytes = 0
-    pages: set[tuple[str, str, int]] = set()
+def private_megabytes(pids: Iterable[int]) -> float:
+    """Returns the sum of Pss_Anon."""
+    kilobytes = 0
     for pid in pids:
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             rollup = pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text()
-            private_bytes += 1024 * sum(map(int, re.findall(r"^Pss_Anon: +(\d+)", rollup, re.M)))
+            kilobytes += sum(map(int, re.findall(r"^Pss_Anon: +(\d+)", rollup, re.M)))
+    return kilobytes / 1024
+
+
+def memory_of(pids: list[int]) -> Memory:
+    """The total is the PSS that the processes would have if no other process used their program
+    files and libraries: each resident page counts once, in full. The kernel's own PSS would depend
+    on the other products and on the benchmark's clients."""
+    private = private_megabytes(pids)
+    pages: set[tuple[str, str, int]] = set()
+    for pid in pids:
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             pages.update(resident_file_pages(pid))
-    return Memory(private_bytes / MEGABYTE,
-                  (private_bytes + len(pages) * mmap.PAGESIZE) / MEGABYTE)
+    return Memory(private, private + len(pages) * mmap.PAGESIZE / MEGABYTE)
