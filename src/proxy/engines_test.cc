@@ -289,7 +289,7 @@ TEST(NginxGenerator, gives_long_domains_a_server_of_their_own) {
     EXPECT_NE(text.find("server_name " + length_47 + ";"), std::string::npos);
     EXPECT_NE(text.find("proxy_pass http://scrimp_a;"), std::string::npos);
     EXPECT_NE(text.find(leads("a.example", "http://scrimp_a")), std::string::npos);
-    EXPECT_EQ(count(text, length_47), 2u) << "in server_name, and in the comment above it";
+    EXPECT_EQ(count(text, length_47), 3u) << "in server_name, the comment above it, and the note";
 }
 
 TEST(NginxGenerator, redirects_to_an_https_port_of_ones_own) {

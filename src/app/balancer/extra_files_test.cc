@@ -84,8 +84,11 @@ using Passwords = std::vector<std::string>;
 TEST_F(ExtraFiles, are_there_before_the_text_that_names_them) {
     activate({{"anna", hash_of('a')}});
     ASSERT_EQ(passwords(), Passwords{annas});
-    EXPECT_NE(text_.find("auth_basic_user_file \"" + files().front().string() + "\";"),
-              std::string::npos);
+    const std::string path = files().front().string();
+    const std::size_t digits = path.rfind('-') + 1;
+    for (const std::string& part : {"auth_basic_user_file \"" + path.substr(0, digits),
+                                    "set $scrimp_passwords 8-" + path.substr(digits) + ";"})
+        EXPECT_NE(text_.find(part), std::string::npos) << part;
 }
 
 TEST_F(ExtraFiles, stay_for_the_workers_of_the_text_before_and_no_longer) {

@@ -45,17 +45,20 @@ void write_caching_maps(Text& text, const service::RoutingTable& table) {
 }
 
 void write_response_headers(Text& text, std::string_view module, const service::Options& options,
-                            bool is_fallback) {
+                            NginxSiteValues& values, bool is_fallback) {
     const ResponseHeaders headers = response_headers_of(options);
     for (const auto& [name, value] : headers.always) {
         text.line(fmt::format("{}_hide_header {};", module, name));
         if (value.empty()) continue;
-        text.line(fmt::format("add_header {} {} always;", name, nginx_quoted(value)));
+        text.line(fmt::format("add_header {} {} always;", name,
+                              nginx_quoted(values.refer_to_header(value))));
     }
     // Without `always`, nginx adds a header only to successful responses and redirects.
     for (const auto& [name, value] : headers.lifetimes) {
         text.line(fmt::format("{}_hide_header {};", module, name));
-        if (!is_fallback) text.line(fmt::format("add_header {} {};", name, nginx_quoted(value)));
+        if (!is_fallback)
+            text.line(fmt::format("add_header {} {};", name,
+                                  nginx_quoted(values.refer_to_header(value))));
     }
     if (rewrites_cache_control(options)) {
         text.line(fmt::format("{}_hide_header Cache-Control;", module));

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "proxy/generator/text.h"
+#include "proxy/nginx/site_values.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
@@ -15,6 +16,6 @@ void write_caching_maps(Text& text, const service::RoutingTable& table);
 /// Writes the site's `response-headers` to a location. `module` is "proxy" or "grpc". A location
 /// that `is_fallback` serves a file in place of a missing one, and sends no lifetime.
 void write_response_headers(Text& text, std::string_view module, const service::Options& options,
-                            bool is_fallback);
+                            NginxSiteValues& values, bool is_fallback);
 
 }  // namespace scrimp::proxy

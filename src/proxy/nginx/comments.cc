@@ -11,7 +11,9 @@ void write_reading_guide(Text& text) {
 #
 # Shared variables come first, then the server blocks, then the upstreams with the backends. To
 # follow a site, search for its domain in the "Sites" comments. A request starts in the location of
-# its path, and can move to a named location (@...). The named locations of a path share a number.
+# its path, and can move to a named location (@...). The named locations of a path share a number,
+# and paths that forward alike share those locations. If a server block has several sites, maps set
+# the variables $scrimp_at_... to the values of the requested one.
 #
 #   @scrimp_pages        A browser asks for a page, which must start within nginx's read timeout.
 #   @scrimp_retries      A backend has failed, so the request goes to the upstream NAME+retry.

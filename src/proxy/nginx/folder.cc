@@ -40,11 +40,8 @@ class FolderWriter {
   private:
     void open(std::string_view purpose, bool is_fallback = false) {
         text_.open("location " + folder_location(place_, purpose));
-        // The site's own guards have passed, and they replace those of the operator's http block.
-        if (!options_.allow.empty() || !options_.deny.empty()) text_.line("allow all;");
-        if (!options_.basic_auth.empty()) text_.line("auth_basic off;");
-        if (options_.forward_auth) text_.line("auth_request off;");
-        text_.line(fmt::format("root {};", nginx_quoted(options_.folder)));
+        text_.line(
+            fmt::format("root {};", nginx_quoted(place_.values.refer_to_text(options_.folder))));
         text_.line("open_file_cache off;");
         if (rules_.uses_precompressed) text_.line("gzip_static on;");
         write_response_(is_fallback);

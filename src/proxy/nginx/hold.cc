@@ -34,7 +34,7 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
     const bool queues = queues_requests(place.options, place.application);
     const bool holds = holds_requests(place.route);
     if (!place.route.is_held && !queues)
-        write_login_exemptions(text, *place.application.options, place.realm);
+        write_login_exemptions(text, *place.application.options, place.exemption);
     text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
                           holds ? hold_path(place.route) : "/"));
     if (queues) text.line(fmt::format("proxy_set_header {} $scrimp_slot;", slot_header));

@@ -14,7 +14,6 @@
 #include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
-#include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/hold.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/place_pattern.h"
@@ -29,6 +28,7 @@
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
+#include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
@@ -81,9 +81,10 @@ class PlaceWriter {
           options_(*place.application.options),
           module_(is_grpc(place.application.protocol) ? "grpc" : "proxy"),
           prefix_(stripped_prefix(options_, place.path)),
-          is_restricted_(restricts_clients(options_)) {
+          is_restricted_(restricts_clients(options_)),
+          forwarding_suffix_(named("")) {
         if (!options_.forward_auth) return;
-        login_.emplace(NginxLogin{place.options, place.application, place.realm, place.login,
+        login_.emplace(NginxLogin{place.options, place.application, place.exemption, place.login,
                                   place.login_tls, place.plain, place.number});
     }
 
@@ -107,7 +108,12 @@ class PlaceWriter {
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
-        place_.address_lists.write_rejection(text_, options_);
+        place_.address_lists.write_rejection(text_, options_, place_.values);
+        if (!options_.basic_auth.empty()) {
+            write_password_choice(
+                text_, place_.values.refer_to(nginx_password_file_id(options_.basic_auth)),
+                place_.values.refer_to(place_.application.name.text()), place_.exemption);
+        }
         www();
         is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
@@ -133,7 +139,7 @@ class PlaceWriter {
     /// Selects the counter of concurrent requests.
     void counter() {
         if (!options_.concurrency_limit || (has_queue() && !is_named())) {
-            write_counted_site(text_, has_queue() ? "" : place_.site);
+            write_counted_site(text_, has_queue() ? "" : place_.counter);
         } else {
             write_counted_application(text_, place_.application, !has_queue());
         }
@@ -177,16 +183,11 @@ class PlaceWriter {
             write_hold_subrequest(text_, place_);
             text_.open("location " + named(released_location));
         }
-        if (sorts) write_sorting(text_, named(""));
+        const bool is_shared = sorts && adopt_equal_forwarding();
+        if (sorts) write_sorting(text_, forwarding_suffix_);
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
         text_.close();
-        if (sorts) {
-            for (const Traffic each : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
-                                       Traffic::LongLived, Traffic::Uploads}) {
-                apart(each);
-            }
-            if (has_large_buffer()) apart(Traffic::OtherUploads);
-        }
+        if (sorts && !is_shared) forwarding_locations();
         if (holds_preflights) {
             text_.open("location " + named(preflights_check_location));
             hold(false, named(preflights_hold_location), named(location_for(Traffic::Preflights)));
@@ -195,11 +196,31 @@ class PlaceWriter {
         if (!options_.folder.empty() && !is_named()) folder_locations();
     }
 
+    void forwarding_locations() {
+        for (const Traffic each : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
+                                   Traffic::LongLived, Traffic::Uploads}) {
+            apart(each);
+        }
+        if (has_large_buffer()) apart(Traffic::OtherUploads);
+    }
+
+    /// Uses the forwarding_locations() of an earlier place if they are equal to this one's. Returns
+    /// whether there is such a place.
+    bool adopt_equal_forwarding() {
+        if (place_.forwardings == nullptr) return false;
+        Text text;
+        PlaceWriter unnumbered(text, place_);
+        unnumbered.forwarding_suffix_.clear();
+        unnumbered.forwarding_locations();
+        const auto [entry, is_new] = place_.forwardings->try_emplace(text.take(), place_.number);
+        forwarding_suffix_ = fmt::format("_{}", entry->second);
+        return !is_new;
+    }
+
     /// Ends the open location, whose requests pass the guards and then wait in `waiting` before
     /// they go on to `next`.
     void hold(bool needs_login, const std::string& waiting, const std::string& next) {
-        guards(needs_login);
-        if (needs_login && login_ && !place_.route.is_login_held) login_->write_check(text_);
+        if (needs_login) authenticate(!place_.route.is_login_held);
         rate_limit();
         concurrency_limit(/*is_long_lived=*/true);
         body_limit();
@@ -223,24 +244,33 @@ class PlaceWriter {
         return fmt::format("{}_{}", location, place_.number);
     }
 
+    [[nodiscard]] std::string suffix_for(Traffic traffic) const {
+        return traffic == Traffic::Preflights ? named("") : forwarding_suffix_;
+    }
+
     [[nodiscard]] bool has_large_buffer() const {
         return shares_upload_buffers(place_.options, place_.route, place_.plain);
     }
 
     void apart(Traffic traffic) {
-        text_.open(fmt::format("location {}", named(location_for(traffic))));
+        text_.open(fmt::format("location {}{}", location_for(traffic), suffix_for(traffic)));
         if (traffic == Traffic::Uploads && has_large_buffer())
-            write_large_upload_buffer(text_, place_.options, named(nginx_other_uploads));
+            write_large_upload_buffer(text_, place_.options,
+                                      std::string(nginx_other_uploads) + forwarding_suffix_);
         if (traffic == Traffic::Uploads && options_.concurrency_limit)
             write_divided_upload_buffer(text_, *options_.concurrency_limit);
         proxying(traffic);
         text_.close();
     }
 
+    [[nodiscard]] std::string parameter(std::string_view text) const {
+        return nginx_quoted(place_.values.refer_to_text(text));
+    }
+
     void redirects() {
         for (const auto& [from, to, status] : options_.redirects) {
-            text_.open(fmt::format("if ($uri = {})", nginx_quoted(from)));
-            text_.line(fmt::format("return {} {};", status, nginx_quoted(to)));
+            text_.open(fmt::format("if ($uri = {})", parameter(from)));
+            text_.line(fmt::format("return {} {};", status, parameter(to)));
             text_.close();
         }
     }
@@ -249,15 +279,14 @@ class PlaceWriter {
     void divert_redirects() {
         if (options_.redirects.empty()) return;
         for (const service::Redirect& each : options_.redirects) {
-            write_line_if(text_, fmt::format("$uri = {}", nginx_quoted(each.from)), "return 419;");
+            write_line_if(text_, fmt::format("$uri = {}", parameter(each.from)), "return 419;");
         }
         text_.line(fmt::format("error_page 419 = {};", named(redirect_check_location)));
     }
 
     /// Ends the location.
     void check_before_redirect() {
-        guards(true);
-        if (login_) login_->write_check(text_);
+        authenticate(true);
         rate_limit();
         answer_headers();
         write_if_unavailable(text_, options_.error_page);
@@ -300,11 +329,13 @@ class PlaceWriter {
     void redirect_site() {
         answer_headers();
         if (!options_.redirects.empty()) text_.line("absolute_redirect off;");
-        text_.line(fmt::format("set $scrimp_target \"{}{}\";", redirect_base(options_),
+        text_.line(fmt::format("set $scrimp_target \"{}{}\";",
+                               place_.values.refer_to_text(redirect_base(options_)),
                                prefix_.empty() ? "$request_uri" : rest()));
         if (const auto exact = exact_redirect_pattern(options_, place_.path)) {
             write_line_if(text_, fmt::format("$request_uri ~ \"{}\"", *exact),
-                          fmt::format("set $scrimp_target \"{}$1\";", options_.redirect_to));
+                          fmt::format("set $scrimp_target \"{}$1\";",
+                                      place_.values.refer_to_text(options_.redirect_to)));
         }
         write_redirect(text_, "$scrimp_target");
         text_.close();
@@ -335,12 +366,11 @@ class PlaceWriter {
     }
 
     void proxying(Traffic traffic) {
-        const bool needs_login = traffic != Traffic::Preflights;
-        guards(needs_login);
-        if (needs_login && login_) {
+        if (traffic != Traffic::Preflights) {
             // A second check could use a token that the first one has replaced.
             const bool is_checked = is_held() && !place_.route.is_login_held;
-            is_checked ? login_->write_cookies(text_) : login_->write_check(text_);
+            authenticate(!is_checked);
+            if (login_ && is_checked) login_->write_cookies(text_);
         }
         own_redirects();
         rate_limit();
@@ -368,12 +398,12 @@ class PlaceWriter {
         });
     }
 
-    /// Writes all guards but `forward-auth`.
-    void guards(bool needs_login) {
+    /// Checks the password, and asks the authentication service if `asks_service` is set.
+    void authenticate(bool asks_service) {
         // The operator's http block may have `satisfy any`.
-        if (has_guard(options_)) text_.line("satisfy all;");
-        addresses();
-        if (needs_login) password();
+        if (has_login(options_)) text_.line("satisfy all;");
+        if (login_ && asks_service) return login_->write_check(text_);
+        if (!options_.basic_auth.empty()) write_password_check(text_, {});
     }
 
     void rate_limit() {
@@ -389,22 +419,6 @@ class PlaceWriter {
             return write_concurrency_limit(text_, *limit + (has_queue() && !is_named() ? 1 : 0));
         }
         if (is_long_lived) write_site_share(text_, place_.options, is_long_lived);
-    }
-
-    void addresses() {
-        for (const auto& network : options_.deny) text_.line("deny " + network.text() + ";");
-        if (options_.allow.empty() || needs_either(options_)) return;
-        for (const auto& network : options_.allow) text_.line("allow " + network.text() + ";");
-        text_.line("deny all;");
-        if (place_.options.trusted_proxies.empty()) return;
-        const std::string_view client = nginx_request(place_.options, place_.plain).client;
-        write_line_if(text_, fmt::format("{} = {}", client, unknown_client), "return 403;");
-    }
-
-    void password() {
-        if (options_.basic_auth.empty()) return;
-        text_.line(fmt::format("auth_basic {};", place_.realm));
-        text_.line(fmt::format("auth_basic_user_file {};", place_.passwords));
     }
 
     void line_of(std::string_view directive, std::string_view value) {
@@ -445,7 +459,7 @@ class PlaceWriter {
         if (place_.inherits_default_headers && !hides && !login_ && place_.set_cookie.empty())
             return;
         write_default_headers(text_, place_.plain, options_);
-        write_response_headers(text_, module_, options_, is_fallback);
+        write_response_headers(text_, module_, options_, place_.values, is_fallback);
         mirror_origin();
         if (place_.options.is_cache_origin) return write_origin_headers(text_, place_.set_cookie);
         if (has_cache()) {
@@ -461,7 +475,7 @@ class PlaceWriter {
         const bool is_any = allows_any_origin(options_);
         line_of("hide_header", allowed_origin_header);
         text_.line(fmt::format("add_header {} {} always;", allowed_origin_header,
-                               is_any ? "*" : origin_variable(options_)));
+                               is_any ? "*" : place_.values.refer_to(origin_variable(options_))));
         if (!is_any) text_.line("add_header Vary Origin always;");
     }
 
@@ -485,7 +499,7 @@ class PlaceWriter {
                        {.first = place_.to,
                         .retry = std::string(place_.retry),
                         .uri = rest(),
-                        .suffix = named(""),
+                        .suffix = suffix_for(traffic),
                         .buffers_uploads = options_.buffer_uploads.value_or(false),
                         .separates_long_lived = place_.separates_long_lived,
                         .options = options_});
@@ -497,8 +511,8 @@ class PlaceWriter {
 
     /// A location with a header of its own does not inherit those of its server.
     void headers(Traffic traffic) {
-        const auto own =
-            nginx_request_headers(place_.route, place_.path, traffic != Traffic::Preflights);
+        const auto own = nginx_request_headers(place_.route, place_.path,
+                                               traffic != Traffic::Preflights, place_.values);
         // A preflight skips the login, so it must never be able to upgrade its connection.
         const bool upgrades = traffic != Traffic::Preflights;
         if (module_ == "proxy" && upgrades && std::ranges::equal(own, place_.inherited_headers))
@@ -519,6 +533,7 @@ class PlaceWriter {
     std::string_view module_;
     std::string_view prefix_;  ///< What is removed from requests.
     bool is_restricted_;
+    std::string forwarding_suffix_;  ///< Ends the names of the locations that forward requests.
     std::optional<NginxLogin> login_;
 };
 
@@ -530,9 +545,11 @@ bool forwards_http(const service::Application& application) {
 }
 
 std::vector<service::Header> nginx_request_headers(const service::Route& route,
-                                                   std::string_view path, bool is_checked) {
+                                                   std::string_view path, bool is_checked,
+                                                   NginxSiteValues& values) {
     const service::Options& options = *route.application.options;
     std::vector<service::Header> own = options.request_headers;
+    for (service::Header& header : own) header.value = values.refer_to_header(header.value);
     const auto add = [&own](std::string_view name, std::string_view value) {
         if (find_header(own, name) == nullptr)
             own.push_back({std::string(name), std::string(value)});

@@ -7,10 +7,14 @@
 // event streams, which name that type in `Accept`), for large uploads, which are not saved to the
 // disk first, and for retries. Paths of guarded applications match without case, since many
 // applications ignore it: /Admin would be /admin without its guard.
+//
+// Each location or `if` takes about 8 kB of memory, so the places of a server share those named
+// locations if their text is equal. What differs in the guards is therefore kept in variables.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -23,6 +27,7 @@
 #include "proxy/nginx/address_lists.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/rate_limit.h"
+#include "proxy/nginx/site_values.h"
 #include "service/application/application.h"
 
 namespace scrimp::proxy {
@@ -37,7 +42,12 @@ inline constexpr std::string_view to_tls_location = "@scrimp_to_tls";
 /// for requests that skip `forward-auth`.
 [[nodiscard]] std::vector<service::Header> nginx_request_headers(const service::Route& route,
                                                                  std::string_view path,
-                                                                 bool is_checked);
+                                                                 bool is_checked,
+                                                                 NginxSiteValues& values);
+
+/// The texts of a server's named locations that forward requests, each with the number of the place
+/// that has written it.
+using NginxForwardings = std::map<std::string, std::size_t>;
 
 /// An application at one of its paths, or in not_ours_location.
 struct NginxPlace {
@@ -46,22 +56,24 @@ struct NginxPlace {
     const service::Application& application;  ///< Of the route.
     const service::RouteMatcher& matcher;
     std::string_view path;
-    std::string_view location;  ///< `path` again, or not_ours_location.
-    std::string_view to;        ///< For example "http://scrimp_web".
-    std::string_view retry;     ///< Likewise, after a failure.
-    std::string_view site;      ///< The application's upstream in logs, whatever `to` leads to.
-    std::string_view realm;     ///< See nginx_realm().
-    std::string_view login;     ///< The upstream of its login service, if that is served.
+    std::string_view location;   ///< `path` again, or not_ours_location.
+    std::string_view to;         ///< For example "http://scrimp_web".
+    std::string_view retry;      ///< Likewise, after a failure.
+    std::string_view site;       ///< The application's upstream in logs, whatever `to` leads to.
+    std::string_view counter;    ///< Identifies the application to write_counted_site().
+    std::string_view exemption;  ///< See NginxAddressLists::exemption().
+    std::string_view login;      ///< The upstream of its login service, if that is served.
     const std::optional<service::LoginTls>& login_tls;
     /// The result of nginx_request_headers() that the server block has written.
     std::span<const service::Header> inherited_headers;
     std::string_view set_cookie;  ///< A variable, or empty.
-    std::string_view passwords;   ///< A quoted path, if the application has basic-auth.
     std::string_view limit_zone;  ///< Where the rates of clients are.
     const FolderRules& folder;
     const NginxAddressLists& address_lists;
-    bool plain;          ///< The server's port has no TLS.
-    std::size_t number;  ///< Number of the place in its server.
+    NginxSiteValues& values;
+    NginxForwardings* forwardings;  ///< Null if the server has no other place.
+    bool plain;                     ///< The server's port has no TLS.
+    std::size_t number;             ///< Number of the place in its server.
     bool separates_long_lived = false;
     bool inherits_default_headers = false;  ///< The server block adds them to responses.
 };

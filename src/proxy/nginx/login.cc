@@ -8,47 +8,27 @@
 #include "proxy/generator/login.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/login_answer.h"
+#include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
-#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
 namespace {
 
 constexpr std::string_view check_location = "/.well-known/scrimplb/login/";
 
-/// The name alone could be "off", which disables the password in nginx.
-std::string quoted_realm(std::string_view name) {
-    return fmt::format("\"Password for {}\"", name);
-}
-
 }  // namespace
-
-std::string nginx_realm(const service::Application& application, std::string_view site,
-                        std::string_view name) {
-    if (!needs_either(*application.options)) return quoted_realm(name);
-    return "$scrimp_realm_" + NginxSticky(site).key;
-}
-
-void write_realm(Text& text, const RenderOptions& options, const service::Application& application,
-                 std::string_view site) {
-    if (!needs_either(*application.options)) return;
-    text.open(fmt::format("geo {} {}", nginx_request(options, false).client,
-                          nginx_realm(application, site, "")));
-    text.line(fmt::format("default {};", quoted_realm(application.name.text())));
-    for (const Network& network : application.options->allow) text.line(network.text() + " off;");
-    text.close();
-}
 
 std::vector<std::string> nginx_removed_identity(const service::Route& route) {
     if (!route.login_headers) return {};
     return all_spellings(identity_headers({.application = "", .headers = *route.login_headers}));
 }
 
-void write_login_exemptions(Text& text, const service::Options& options, std::string_view realm) {
-    if (needs_either(options)) write_line_if(text, fmt::format("{} = off", realm), "return 204;");
+void write_login_exemptions(Text& text, const service::Options& options,
+                            std::string_view exemption) {
+    if (!exemption.empty()) write_line_if(text, fmt::format("{} = 1", exemption), "return 204;");
     if (!options.forward_auth || options.forward_auth->open_paths.empty()) return;
     write_line_if(text,
                   fmt::format("$request_uri ~ \"^(?!{}){}\"", unclear_path_pattern,
@@ -61,7 +41,13 @@ std::string NginxLogin::named(std::string_view purpose) const {
 }
 
 void NginxLogin::write_check(Text& text) const {
-    text.line(fmt::format("auth_request {}{};", check_location, number));
+    const std::string uri = fmt::format("{}{}", check_location, number);
+    if (application.options->basic_auth.empty()) {
+        text.line(fmt::format("auth_request {};", uri));
+    } else {
+        write_password_check(
+            text, {uri, service.empty() ? "" : login_location_for_500(options, named("login"))});
+    }
     for (auto [name, variable] : nginx_identity_headers(*application.options, true)) {
         std::ranges::replace(name, '-', '_');
         text.line(fmt::format("auth_request_set {} $upstream_http_{};", variable, name));
@@ -123,7 +109,7 @@ void NginxLogin::write_closing(Text& text) const {
 void NginxLogin::write_locations(Text& text) const {
     text.open(fmt::format("location = {}{}", check_location, number));
     text.line("internal;");
-    write_login_exemptions(text, *application.options, realm);
+    write_login_exemptions(text, *application.options, exemption);
     if (service.empty()) return write_closing(text);
     write_question(text);
     write_login_interception(text, options, named("refused"));

@@ -15,15 +15,6 @@
 
 namespace scrimp::proxy {
 
-/// The parameter of auth_basic. With `satisfy` `any` it is a variable, which is "off" for clients
-/// in `allow`. `site`: the application's upstream. `name`: its name, or a variable with it.
-[[nodiscard]] std::string nginx_realm(const service::Application& application,
-                                      std::string_view site, std::string_view name);
-
-/// Writes that variable to the http block, if there is one.
-void write_realm(Text& text, const RenderOptions& options, const service::Application& application,
-                 std::string_view site);
-
 /// The identity headers that visitors must not send to the route, in each spelling: with
 /// `underscores_in_headers on` nginx would pass Remote_User on.
 [[nodiscard]] std::vector<std::string> nginx_removed_identity(const service::Route& route);
@@ -34,20 +25,22 @@ void write_realm(Text& text, const RenderOptions& options, const service::Applic
                                                                   bool is_checked);
 
 /// Writes to the location of a subrequest: returns 204 for requests that `forward-auth` does not
-/// check. `realm`: as nginx_realm() returns it.
-void write_login_exemptions(Text& text, const service::Options& options, std::string_view realm);
+/// check. See NginxAddressLists::exemption().
+void write_login_exemptions(Text& text, const service::Options& options,
+                            std::string_view exemption);
 
 /// The login of an application with `forward-auth`, at one of its places.
 struct NginxLogin {
     const RenderOptions& options;
     const service::Application& application;
-    std::string_view realm;    ///< See nginx_realm().
-    std::string_view service;  ///< The upstream of the login service; empty: it is not served.
+    std::string_view exemption;  ///< See NginxAddressLists::exemption().
+    std::string_view service;    ///< The upstream of the login service; empty: it is not served.
     const std::optional<service::LoginTls>& tls;
     bool plain;          ///< The server's port has no TLS.
     std::size_t number;  ///< Of the place in its server.
 
-    /// Writes to a location that passes requests on.
+    /// Writes to a location that passes requests on. With `basic-auth`, the password is checked
+    /// first.
     void write_check(Text& text) const;
     /// Writes to a location that responds after the check: passes the service's cookies on.
     void write_cookies(Text& text) const;

@@ -107,14 +107,19 @@ void write_login_answer(Text& text, const RenderOptions& options, std::string_vi
             fmt::format("auth_request_set $scrimp_login_cookie_{0} $scrimp_sent_cookie_{0};", i));
     }
     write_cookie_headers(text);
-    if (counts_cookies(options)) text.line(fmt::format("error_page 500 = {}_500;", location));
+    if (counts_cookies(options))
+        text.line(fmt::format("error_page 500 = {};", login_location_for_500(options, location)));
+}
+
+std::string login_location_for_500(const RenderOptions& options, std::string_view location) {
+    return counts_cookies(options) ? fmt::format("{}_500", location) : "";
 }
 
 void write_login_refusal(Text& text, const RenderOptions& options, std::string_view location,
                          std::string_view asking, std::string_view page) {
     const auto when = [](const auto& value) { return fmt::format("$scrimp_refusal = {}", value); };
     if (counts_cookies(options)) {
-        text.open(fmt::format("location {}_500", location));
+        text.open("location " + login_location_for_500(options, location));
         write_line_if(text, when("''"), "return 500;");
         text.line(fmt::format("error_page 403 = {};", location));
         text.line("return 403;");

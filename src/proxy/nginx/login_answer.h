@@ -8,6 +8,7 @@
 // for again too. Of an admission's further cookies, only oauth2-proxy's are found, by their names.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "proxy/generator/generator.h"
@@ -25,8 +26,12 @@ void write_login_interception(Text& text, const RenderOptions& options, std::str
 /// client gets the cookies.
 void write_login_answer(Text& text, const RenderOptions& options, std::string_view location);
 
-/// Writes that named location. `asking`: one that asks the service for the client. `page`: the
-/// application's error page.
+/// Returns the location that write_login_answer() sends status 500 to, or nothing if it has none.
+[[nodiscard]] std::string login_location_for_500(const RenderOptions& options,
+                                                 std::string_view location);
+
+/// Writes the named `location` of write_login_answer(). `asking`: one that asks the service for the
+/// client. `page`: the application's error page.
 void write_login_refusal(Text& text, const RenderOptions& options, std::string_view location,
                          std::string_view asking, std::string_view page);
 

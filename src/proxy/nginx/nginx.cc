@@ -51,6 +51,7 @@
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/own_servers.h"
+#include "proxy/nginx/passwords.h"
 #include "proxy/nginx/plain_sites.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/request_maps.h"
@@ -126,7 +127,7 @@ class Renderer {
         write_retry_maps(text_, table_, upstream_names_);
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
-        sites_.address_lists().write_variables(text_);
+        sites_.address_lists().write_variables(text_, options_);
         write_pages(text_, options_, table_, index_.closed());
         if (has_caches(table_)) write_cache_settings(text_, options_);
         write_nginx_traffic_log(text_, options_, has_caches(table_));
@@ -139,7 +140,7 @@ class Renderer {
         hash_bucket();
         tls_.write_map(text_);
         const auto own = nginx_own_servers(domains_, sites_, tls_);
-        write_site_maps(text_, own, sites_);
+        write_site_maps(text_, own);
         text_.blank();
         if (options_.http_port != 0) plain_server();
         for (const auto& [port, leads] : domains_.shared) {
@@ -155,8 +156,9 @@ class Renderer {
             }
         }
         if (has_caches(table_)) write_cache_origins(text_, table_, options_, sites_);
+        write_password_server(text_, options_, table_);
         domain_maps();
-        write_upstreams(text_, table_, options_, upstream_names_, sites_);
+        write_upstreams(text_, table_, options_, upstream_names_, sites_, domains_);
         write_streams(text_, table_, index_.closed(), upstream_names_, options_);
         return name_generation(text_.take(), generation_at_);
     }
@@ -386,7 +388,7 @@ class Renderer {
         const bool for_trusted = listens_for_trusted(port) && !group.names.empty();
         if (for_trusted) write_nginx_listen(text_, options_, options_.http_port, "");
         tls_.write_listen(text_, port, group.is_default);
-        is_single ? write_server_name(text_, leads) : group_names(group);
+        is_single ? write_server_name(text_, domains_of(leads)) : group_names(group);
         text_.line("server_tokens off;");
         tls_.write(text_, certificate);
         redirect_unsecured(port, group.is_default);
@@ -405,7 +407,7 @@ class Renderer {
         const NginxPaths& paths = *server.paths;
         const auto& [first_path, first_route] = paths.all.front();
         const bool plain = is_plain(paths.port);
-        const NginxTls::Domains names = domains_of(server.names);
+        const NginxTls::Domains names = server.domains();
         const NginxTls::Choice certificate = tls_.settle(server.certificate, names);
         tls_.write_samples(text_, certificate, names);
         open_server(text_, names);
@@ -433,7 +435,9 @@ class Renderer {
             single_site(paths.port, first_route);
         } else {
             server_defaults("");
-            sites_.write(text_, paths, challenges, server.choice());
+            NginxSiteValues values =
+                server.is_shared() ? NginxSiteValues(paths.port) : NginxSiteValues();
+            sites_.write(text_, paths, challenges, values);
         }
         if (challenges) write_challenges(text_, options_.challenge_socket);
         text_.close();
@@ -558,6 +562,7 @@ std::string_view nginx_passthrough_fault(const RenderOptions& options) {
 void hide_nginx_secrets(std::string& line) {
     hide_header_value(line, "_set_header ", "$");
     hide_header_value(line, "add_header ", "$");
+    hide_site_header(line);
     hide_after(line, nginx_note_mark);
 }
 

@@ -10,15 +10,11 @@
 #include <fmt/format.h>
 
 #include "proxy/nginx/quoting.h"
+#include "proxy/nginx/site_values.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
-
-NginxSiteChoice choice_on(std::uint16_t port) {
-    return {.address = fmt::format("$scrimp_on_{}_with_options", port),
-            .name = fmt::format("$scrimp_name_on_{}", port)};
-}
 
 /// `client-ca` is a setting of the server, which its locations do not show. And a session must not
 /// pass from one authority's site to another's.
@@ -27,44 +23,34 @@ bool asks_clients(const NginxPaths& paths, const NginxSites& sites) {
     return !is_closed_in_nginx(route) && !sites.route(route).application.options->client_ca.empty();
 }
 
-/// Whether the map's one line for a domain is enough for all of these paths.
-bool is_one_site(const NginxPaths& paths, const NginxSites& sites) {
-    const std::size_t route = paths.all.front().second;
-    return !is_closed_in_nginx(route) && !is_grpc(sites.route(route).application.protocol) &&
-           std::ranges::all_of(paths.all,
-                               [route](const NginxPath& each) { return each.second == route; });
+bool has_grpc(const NginxPaths& paths) {
+    return std::ranges::any_of(paths.host->rules(), [](const service::RouteMatcher& rule) {
+        return is_grpc(rule.application->protocol);
+    });
 }
 
 /// A server for each certificate of these domains. Those too long for a map have further ones.
 auto servers_of(const NginxPaths& paths, const NginxTls::Domains& names, const NginxSites& sites,
                 const NginxTls& tls) {
-    std::map<std::pair<NginxTls::Choice, bool>, NginxLeads> servers;
+    std::map<std::pair<NginxTls::Choice, bool>, NginxTls::Domains> servers;
     const bool asks = asks_clients(paths, sites);
-    const bool may_share = !asks && is_one_site(paths, sites);
+    const bool may_share = !asks && !has_grpc(paths);
     for (const service::Domain* name : names) {
         NginxTls::Choice certificate;
         if (!sites.is_plain(paths.port))
             certificate = asks ? tls.choose(*name) : tls.choose_shared(*name);
         const bool is_short = name->text().size() <= domain_bytes_in_default_bucket;
-        servers[{certificate, may_share && is_short}].emplace_back(name, paths.all.front().second);
+        servers[{certificate, may_share && is_short}].push_back(name);
     }
     return servers;
 }
 
-void write_map(Text& text, std::string_view variable, const NginxLeads& leads,
-               const auto& value_of) {
-    if (leads.empty()) return;
-    text.open(fmt::format("map $host {}", variable));
-    text.line("hostnames;");
-    for (const auto& [domain, route] : leads)
-        text.line(fmt::format("{} {};", nginx_map_key(domain->text()), value_of(route)));
-    text.close();
-}
-
 }  // namespace
 
-NginxSiteChoice NginxOwnServer::choice() const {
-    return is_shared ? choice_on(paths->port) : NginxSiteChoice{};
+NginxTls::Domains NginxOwnServer::domains() const {
+    NginxTls::Domains all;
+    for (const Site& site : sites) all.insert(all.end(), site.domains.begin(), site.domains.end());
+    return all;
 }
 
 std::vector<NginxOwnServer> nginx_own_servers(const NginxDomains& domains, const NginxSites& sites,
@@ -72,58 +58,59 @@ std::vector<NginxOwnServer> nginx_own_servers(const NginxDomains& domains, const
     std::vector<NginxOwnServer> servers;
     std::map<std::tuple<std::uint16_t, NginxTls::Choice, std::string>, std::size_t> by_locations;
     for (const auto& [paths, names] : domains.own) {
-        for (auto& [kind, leads] : servers_of(paths, names, sites, tls)) {
+        Text text;
+        NginxSiteValues values(paths.port);
+        sites.write(text, paths, /*has_challenges=*/true, values);
+        const std::string locations = text.take();
+        for (auto& [kind, its_names] : servers_of(paths, names, sites, tls)) {
             const auto& [certificate, may_share] = kind;
             std::size_t at = servers.size();
-            if (may_share) {
-                Text locations;
-                sites.write(locations, paths, false, choice_on(paths.port));
-                at = by_locations.try_emplace({paths.port, certificate, locations.take()}, at)
+            // write_names() needs a variable to recognize a request without a domain.
+            if (may_share && !values.entries().empty()) {
+                at = by_locations.try_emplace({paths.port, certificate, locations}, at)
                          .first->second;
             }
-            if (at == servers.size()) {
-                servers.push_back({&paths, certificate, std::move(leads)});
-            } else {
-                servers[at].is_shared = true;
-                servers[at].names.insert(servers[at].names.end(), leads.begin(), leads.end());
-            }
+            if (at == servers.size()) servers.push_back({&paths, certificate, {}});
+            servers[at].sites.push_back({std::move(its_names), values.entries()});
         }
     }
     return servers;
 }
 
-void write_site_maps(Text& text, std::span<const NginxOwnServer> servers, const NginxSites& sites) {
-    std::map<std::uint16_t, NginxLeads> by_port;
+void write_site_maps(Text& text, std::span<const NginxOwnServer> servers) {
+    std::map<std::string, std::vector<std::string>> lines_by_variable;
     for (const NginxOwnServer& server : servers) {
-        if (!server.is_shared) continue;
-        NginxLeads& leads = by_port[server.paths->port];
-        leads.insert(leads.end(), server.names.begin(), server.names.end());
+        if (!server.is_shared()) continue;
+        for (const auto& [domains, entries] : server.sites) {
+            for (std::size_t i = 0; i < entries.size(); ++i) {
+                auto& lines = lines_by_variable[NginxSiteValues::variable(server.paths->port, i)];
+                for (const service::Domain* domain : domains)
+                    lines.push_back(
+                        fmt::format("{} {}", nginx_map_key(domain->text()), entries[i]));
+            }
+        }
     }
-    for (auto& [port, leads] : by_port) {
-        write_map(text, choice_on(port).address, leads,
-                  [&](std::size_t route) { return sites.address_of(route); });
-        // Only the question for a password has the name.
-        std::erase_if(leads, [&](const NginxLead& lead) {
-            return sites.route(lead.second).application.options->basic_auth.empty();
-        });
-        write_map(text, choice_on(port).name, leads,
-                  [&](std::size_t route) { return sites.route(route).application.name.text(); });
+    for (const auto& [variable, lines] : lines_by_variable) {
+        text.open("map $host " + variable);
+        text.line("hostnames;");
+        for (const std::string& line : lines) text.line(line);
+        text.close();
     }
 }
 
-void write_server_name(Text& text, const NginxLeads& names) {
+void write_server_name(Text& text, const NginxTls::Domains& names) {
     std::string list;
-    for (const auto& [name, route] : names) list += " " + name->text();
+    for (const service::Domain* name : names) list += " " + name->text();
     text.line(fmt::format("server_name{};", list));
 }
 
 void write_names(Text& text, const NginxOwnServer& server, std::size_t number) {
-    if (!server.is_shared) return write_server_name(text, server.names);
+    if (!server.is_shared()) return write_server_name(text, server.domains());
     // The first name is that of requests without one, and so must be no application's.
     text.line(fmt::format("server_name _0{};", number));
-    for (const auto& [name, route] : server.names)
+    for (const service::Domain* name : server.domains())
         text.line(fmt::format("server_name {};", name->text()));
-    write_line_if(text, fmt::format("{} = ''", server.choice().address), "return 400;");
+    write_line_if(text, NginxSiteValues::variable(server.paths->port, 0) + " = ''", "return 400;");
 }
 
 }  // namespace scrimp::proxy

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "base/lines.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/verify.h"
 #include "text/json.h"
@@ -48,17 +49,37 @@ TEST(NginxOwnServers, are_shared_by_sites_with_equal_options) {
     }
 }
 
-TEST(NginxOwnServers, keep_other_guards_and_the_state_of_a_site_apart) {
+TEST(NginxOwnServers, are_shared_by_sites_that_differ_only_in_values) {
+    for (
+        const char* members : {
+            R"("allow": ["10.0.0.{}/32"])",
+            R"("forward-auth": {{"application": "sso{0}"}}, "satisfy": "any", "allow": ["10.0.0.{0}/32"])",
+            R"("basic-auth": ["u{}:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"])",
+            R"("sticky-cookie": "s{}")",
+            R"("redirects": [{{"from": "/a{0}", "to": "/b{0}"}}])",
+            R"("redirect-to": "https://b{}.example")",
+            R"("cors-origins": ["https://b{}.example"])",
+        }) {
+        EXPECT_TRUE(has_shared_server(sites_with(
+            {fmt::format(fmt::runtime(members), 1), fmt::format(fmt::runtime(members), 2)})))
+            << members;
+    }
+}
+
+TEST(NginxOwnServers, keep_the_rates_of_sites_apart) {
     const std::string_view limited = R"("rate-limit": {"rate": "5/s", "burst": 3})";
-    const std::string_view sticky = R"("sticky-cookie": "s")";
-    const std::string_view either =
-        R"("forward-auth": {"application": "sso"}, "satisfy": "any", "allow": )";
-    for (const auto& [one, other] : std::vector<std::pair<std::string, std::string>>{
-             {R"("allow": ["10.0.0.0/8"])", R"("allow": ["10.0.0.0/9"])"},
-             {fmt::format(R"({}["10.0.0.0/8"])", either), fmt::format(R"({}["::1/128"])", either)},
-             {std::string(limited), std::string(limited)},
-             {std::string(sticky), std::string(sticky)}}) {
-        EXPECT_FALSE(has_shared_server(sites_with({one, other}))) << one;
+    EXPECT_FALSE(has_shared_server(sites_with({limited, limited})));
+}
+
+TEST(NginxOwnServers, hide_the_header_values_in_their_maps) {
+    const std::string text = sites_with(
+        {R"("request-headers": {"X-A": "secret1"})", R"("request-headers": {"X-A": "secret2"})",
+         R"("response-headers": {"X-A": "secret3"})", R"("response-headers": {"X-A": "secret4"})"});
+    EXPECT_NE(text.find("\n    a3.example \"secret4\";"), std::string::npos);
+    for (std::string_view rest = text; !rest.empty();) {
+        std::string line(take_line(rest));
+        hide_nginx_secrets(line);
+        EXPECT_EQ(line.find("secret"), std::string::npos) << line;
     }
 }
 
@@ -82,9 +103,19 @@ TEST(NginxOwnServers, write_shared_directives_once) {
     }
 }
 
+TEST(NginxOwnServers, share_the_named_locations_of_paths_that_forward_alike) {
+    const std::string_view site = R"("paths": ["/a", "/b", "/c"], "allow": ["10.0.0.0/8"])";
+    EXPECT_EQ(count_in_site(site, "location @scrimp_pages"), 1U);
+    EXPECT_EQ(count_in_site(site, "if ($scrimp_in1 != 1)"), 3U);
+    EXPECT_EQ(
+        count_in_site(R"("paths": ["/a", "/b"], "strip-prefix": true)", "location @scrimp_pages"),
+        2U);
+}
+
 TEST(NginxOwnServers, pass_down_no_guard_and_no_header_that_a_site_has_turned_off) {
-    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n    deny all;"), 0U);
-    EXPECT_EQ(count_in_site(R"("allow": ["10.0.0.0/8"])", "\n        deny all;"), 7U);
+    const std::string_view guarded = R"("forward-auth": {"application": "sso"})";
+    EXPECT_EQ(count_in_site(guarded, "\n    auth_request "), 0U);
+    EXPECT_EQ(count_in_site(guarded, "\n        auth_request "), 7U);
     EXPECT_EQ(count_in_site(R"("hsts": false)", "Strict-Transport-Security"), 0U);
 }
 

@@ -84,9 +84,6 @@ Result<std::string> quote_nginx_path(std::string_view what, std::string_view pat
 }
 
 void write_note(Text& text, const service::Application& application) {
-    const bool is_plain = !is_grpc(application.protocol) && !is_stream(application.protocol) &&
-                          !has_several_tls_names(application);
-    if (!application.options && is_plain) return;
     write_lines(text, nginx_note_mark, service::render_list({application}, {}));
 }
 

@@ -48,7 +48,8 @@ namespace scrimp::proxy {
 // (proxy/nginx/verify.h) without a parser for every directive.
 //
 // The note is the application as a member would announce it, in several lines: nginx refuses a line
-// of 4096 bytes, even in a comment. Plain applications have no note.
+// of 4096 bytes, even in a comment. The applications in the servers for sites without options have
+// no note.
 
 /// Begins each line of a note.
 inline constexpr std::string_view nginx_note_mark = "#: ";

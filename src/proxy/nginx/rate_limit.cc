@@ -24,7 +24,8 @@ std::string nginx_limit_zone(std::string_view upstream) {
 
 void write_limit_key(Text& text, const service::RoutingTable& table) {
     const auto has_limit = [](const service::Route& route) {
-        return route.application.options->rate_limit.has_value();
+        const service::Options& options = *route.application.options;
+        return options.rate_limit || !options.basic_auth.empty();
     };
     if (std::ranges::none_of(table.routes, has_limit)) return;
     text.open(fmt::format("map $binary_remote_addr {}", limit_key));

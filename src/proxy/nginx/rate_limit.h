@@ -13,7 +13,7 @@ namespace scrimp::proxy {
 [[nodiscard]] std::string nginx_limit_zone(std::string_view upstream);
 
 /// Writes to the http block the variable that identifies a client: its IPv4 address, or its IPv6
-/// /64. Writes nothing if no route has a rate limit.
+/// /64. Writes nothing if no route has a rate limit or passwords.
 void write_limit_key(Text& text, const service::RoutingTable& table);
 
 /// Writes to the http block.

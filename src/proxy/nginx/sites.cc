@@ -1,7 +1,9 @@
 #include "proxy/nginx/sites.h"
 
 #include <algorithm>
+#include <map>
 #include <ranges>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,12 +16,41 @@
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login.h"
+#include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
-#include "proxy/nginx/stream.h"
+#include "proxy/nginx/upstreams.h"
 #include "proxy/nginx/variables.h"
+#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
+namespace {
+
+/// Returns for each route the one that represents its application: among the routes with the same
+/// name and backends, the one with the shortest path. A route without options represents itself, as
+/// it does in a server for such sites.
+std::vector<std::size_t> main_routes(const service::RoutingTable& table) {
+    const auto identity = [&table](std::size_t index) {
+        const service::Route& route = table.routes[index];
+        return std::tie(route.application.name, route.application.listen_port, route.upstreams,
+                        route.application.options->application_socket);
+    };
+    const auto path_size = [&table](std::size_t index) {
+        return service::paths_of(table.routes[index].application).front().size();
+    };
+    std::map<decltype(identity(0)), std::size_t> shortest;
+    for (std::size_t i = 0; i < table.routes.size(); ++i) {
+        std::size_t& main = shortest.try_emplace(identity(i), i).first->second;
+        if (path_size(i) < path_size(main)) main = i;
+    }
+    std::vector<std::size_t> mains;
+    mains.reserve(table.routes.size());
+    for (std::size_t i = 0; i < table.routes.size(); ++i)
+        mains.push_back(table.routes[i].application.options ? shortest.at(identity(i)) : i);
+    return mains;
+}
+
+}  // namespace
 
 NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& options,
                        const service::RouteIndex& index,
@@ -28,9 +59,18 @@ NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& 
       options_(options),
       index_(index),
       upstream_names_(upstream_names),
+      main_routes_(main_routes(table)),
       plain_ports_(service::plain_ports(table, options.http_port)),
       logins_(table.routes),
       address_lists_(table) {}
+
+std::size_t NginxSites::upstream_owner(std::size_t route) const {
+    const std::size_t main = main_routes_[route];
+    return main != route &&
+                   have_equal_upstreams(options_, table_.routes[route], table_.routes[main])
+               ? main
+               : route;
+}
 
 std::string NginxSites::address_of(std::size_t route) const {
     return fmt::format("{}://{}", service::name_of(table_.routes[route].application.protocol),
@@ -44,7 +84,8 @@ std::string NginxSites::login_upstream(std::size_t route) const {
 }
 
 /// Guards are never inherited, because the locations for ACME and for errors must not have them.
-NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& paths) const {
+NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& paths,
+                                                  NginxSiteValues& values) const {
     const auto rules = paths.host->rules();
     const bool plain = is_plain(paths.port);
     Inherited inherited;
@@ -59,7 +100,7 @@ NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& 
     // The shortest path comes last, and longer ones usually have its headers.
     for (const service::RouteMatcher& rule : rules | std::views::reverse) {
         if (rule.is_closed() || !forwards_http(*rule.application)) continue;
-        inherited.request_headers = nginx_request_headers(*rule.route, rule.path, true);
+        inherited.request_headers = nginx_request_headers(*rule.route, rule.path, true, values);
         write_backend_defaults(text, options_, plain, inherited.request_headers);
         break;
     }
@@ -67,9 +108,9 @@ NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& 
 }
 
 void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
-                       const NginxSiteChoice& choice) const {
+                       NginxSiteValues& values) const {
     const auto rules = paths.host->rules();
-    const Inherited inherited = write_inherited(text, paths);
+    const Inherited inherited = write_inherited(text, paths, values);
     const auto has_queue = [this](const service::RouteMatcher& rule) {
         return !rule.is_closed() && queues_requests(options_, *rule.application);
     };
@@ -79,11 +120,13 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     };
     if (options_.removes_look_alikes && std::ranges::any_of(rules, needs_underscores))
         text.line("underscores_in_headers on;");
+    NginxForwardings forwardings;
     const auto write_rule = [&](std::string_view name, const service::RouteMatcher& rule) {
         const auto number = static_cast<std::size_t>(&rule - rules.data());
-        write_location(
-            text, {name, rule, paths.port, number, inherited, options_, paths.all[number].second},
-            choice);
+        write_location(text,
+                       {name, rule, paths.port, number, inherited, options_,
+                        paths.all[number].second, rules.size() > 1 ? &forwardings : nullptr},
+                       values);
     };
     std::vector<std::string_view> pages;
     for (const service::RouteMatcher& rule : rules) {
@@ -92,6 +135,14 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     }
     if (rules.back().path != "/") write_nobody(text, "/", paths.port);
     write_unavailable(text, options_, std::move(pages));
+    bool has_passwords = false;
+    bool has_exemptions = false;
+    for (const service::RouteMatcher& rule : rules) {
+        if (rule.options().basic_auth.empty()) continue;
+        has_passwords = true;
+        has_exemptions |= needs_either(rule.options());
+    }
+    if (has_passwords) write_password_locations(text, has_exemptions);
     if (!has_challenges) return;
     // A challenge that the daemon does not know goes to the application of that path.
     const auto* const receiver = paths.host->match(service::sample_url_below(challenge_path));
@@ -104,15 +155,17 @@ void NginxSites::write_origin(Text& text, const RenderOptions& options,
                               const Origin& origin) const {
     const service::Route& route = origin.route;
     const std::uint16_t port = route.application.listen_port;
-    const Inherited inherited{.request_headers = nginx_request_headers(route, origin.path, true)};
+    NginxSiteValues values;
+    const Inherited inherited{.request_headers =
+                                  nginx_request_headers(route, origin.path, true, values)};
     write_backend_defaults(text, options, is_plain(port), inherited.request_headers);
     const service::RouteMatcher matcher{
         .path = origin.path, .application = &route.application, .route = &route};
-    write_location(text, {"/", matcher, port, 0, inherited, options, origin.index}, {});
+    write_location(text, {"/", matcher, port, 0, inherited, options, origin.index}, values);
 }
 
 void NginxSites::write_location(Text& text, const Location& location,
-                                const NginxSiteChoice& choice) const {
+                                NginxSiteValues& values) const {
     const service::RouteMatcher& matcher = location.matcher;
     if (passes_tls(*matcher.application)) {
         // The client has reused its connection to another site. It opens a new one now.
@@ -125,17 +178,17 @@ void NginxSites::write_location(Text& text, const Location& location,
     const std::size_t index = location.route;
     const service::Application& application = route.application;
     const std::string& upstream = upstream_names_[index];
-    const bool is_chosen = !choice.address.empty();
-    const std::string address = is_chosen ? choice.address : address_of(index);
+    const std::size_t owner = upstream_owner(index);
+    const std::string address = values.refer_to(address_of(owner));
     std::string to = address;
     std::string set_cookie;
     if (is_sticky(application)) {
-        const NginxSticky sticky(upstream);
-        to = fmt::format("{}://{}", service::name_of(application.protocol), sticky.to());
-        set_cookie = sticky.set();
+        const NginxSticky sticky(upstream_names_[owner]);
+        to = values.refer_to(
+            fmt::format("{}://{}", service::name_of(application.protocol), sticky.to()));
+        set_cookie = values.refer_to(sticky.set());
     }
-    const std::string passwords =
-        extra_file_path(options_.target_path, nginx_passwords(application.options->basic_auth));
+    const std::string login = login_upstream(index);
     write_place(text, {.options = location.options,
                        .route = route,
                        .application = application,
@@ -144,18 +197,19 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .location = location.name,
                        .to = to,
                        .retry = nginx_retry_target(address),
-                       .site = is_chosen ? choice.address : upstream,
-                       .realm = nginx_realm(application, upstream,
-                                            is_chosen ? choice.name : application.name.text()),
-                       .login = login_upstream(index),
+                       .site = values.is_shared() ? values.refer_to(address_of(index)) : upstream,
+                       .counter = values.refer_to(address_of(main_routes_[index])),
+                       .exemption = address_lists_.exemption(*application.options, values),
+                       .login = login.empty() ? login : values.refer_to(login),
                        .login_tls = route.login_tls,
                        .inherited_headers = location.inherited.request_headers,
                        .set_cookie = set_cookie,
-                       .passwords = nginx_quoted(passwords),
                        .limit_zone = nginx_limit_zone(upstream),
                        .folder = location.options.is_cache_origin ? FolderRules()
                                                                   : folder_rules(index_, matcher),
                        .address_lists = address_lists_,
+                       .values = values,
+                       .forwardings = location.forwardings,
                        .plain = is_plain(location.port),
                        .number = location.number,
                        .separates_long_lived = separates_long_lived(table_),

@@ -11,7 +11,9 @@
 #include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/address_lists.h"
+#include "proxy/nginx/location.h"
 #include "proxy/nginx/servers.h"
+#include "proxy/nginx/site_values.h"
 #include "service/routing/login_services.h"
 #include "service/routing/places.h"
 #include "service/routing/routing_table.h"
@@ -21,12 +23,6 @@ namespace scrimp::proxy {
 [[nodiscard]] inline bool is_sticky(const service::Application& application) {
     return !application.options->sticky_cookie.empty();
 }
-
-/// In a server of several sites, the variables for the requested one. Else both are empty.
-struct NginxSiteChoice {
-    std::string address;  ///< For example "http://scrimp_web".
-    std::string name;     ///< Of the application.
-};
 
 /// Applications are indexes of the table's routes. The arguments must outlive the object.
 class NginxSites {
@@ -38,6 +34,9 @@ class NginxSites {
         return table_.routes[index];
     }
     [[nodiscard]] bool is_plain(std::uint16_t port) const { return plain_ports_.contains(port); }
+    /// Returns the route whose upstreams receive this route's requests. The routes of an
+    /// application's paths share them if they would be equal.
+    [[nodiscard]] std::size_t upstream_owner(std::size_t route) const;
     /// For example "http://scrimp_web".
     [[nodiscard]] std::string address_of(std::size_t route) const;
     /// The upstream of the route's login service; empty if there is none.
@@ -45,7 +44,7 @@ class NginxSites {
 
     /// Writes to the open server block. `has_challenges`: it needs not_ours_location.
     void write(Text& text, const NginxPaths& paths, bool has_challenges,
-               const NginxSiteChoice& choice) const;
+               NginxSiteValues& values) const;
     /// A path of a cached route, as its origin serves it (proxy/nginx/cache.h).
     struct Origin {
         service::Route route;
@@ -70,9 +69,10 @@ class NginxSites {
         const Inherited& inherited;
         const RenderOptions& options;
         std::size_t route;  ///< The index of the matcher's route, if it has one.
+        NginxForwardings* forwardings = nullptr;
     };
-    Inherited write_inherited(Text& text, const NginxPaths& paths) const;
-    void write_location(Text& text, const Location& location, const NginxSiteChoice& choice) const;
+    Inherited write_inherited(Text& text, const NginxPaths& paths, NginxSiteValues& values) const;
+    void write_location(Text& text, const Location& location, NginxSiteValues& values) const;
     /// Answers requests for paths that no application has.
     void write_nobody(Text& text, std::string_view location, std::uint16_t port) const;
 
@@ -80,6 +80,8 @@ class NginxSites {
     const RenderOptions& options_;
     const service::RouteIndex& index_;
     const std::vector<std::string>& upstream_names_;  ///< One for each route.
+    /// For each route, the one that represents its application. All paths use that route's counter.
+    std::vector<std::size_t> main_routes_;
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
     NginxAddressLists address_lists_;

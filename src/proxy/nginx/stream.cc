@@ -13,6 +13,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
@@ -193,12 +194,6 @@ std::optional<ExtraFile> nginx_main_block_in(std::string_view text) {
     if (stream && stream->contents != head_of_file && nginx_http_in(text).needs_stream_block)
         file.contents += "stream {\n" + stream->contents.substr(head_of_file.size()) + "}\n";
     return file;
-}
-
-std::string nginx_passwords(const std::vector<service::Credential>& credentials) {
-    std::string lines;
-    for (const auto& [user, hash] : credentials) lines += user + ":" + hash + "\n";
-    return lines;
 }
 
 std::vector<ExtraFile> nginx_extra_files(std::string_view text) {

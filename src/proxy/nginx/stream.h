@@ -47,9 +47,6 @@ void write_streams(Text& text, const service::RoutingTable& table,
 // generation is still one text. Each file is named by its contents and written before the text. So
 // no crash leaves a text without its files, and workers of an earlier text keep theirs.
 
-/// In the format of auth_basic_user_file: one "joe:$6$…" a line.
-[[nodiscard]] std::string nginx_passwords(const std::vector<service::Credential>& credentials);
-
 /// All files that the text refers to, including the one for the stream block. The result is
 /// unspecified if the text is not from render_nginx().
 [[nodiscard]] std::vector<ExtraFile> nginx_extra_files(std::string_view text);

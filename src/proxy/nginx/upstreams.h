@@ -6,16 +6,27 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/domains.h"
 #include "proxy/nginx/sites.h"
 #include "service/routing/routing_table.h"
 
 namespace scrimp::proxy {
 
+/// Begins the comment that replaces the upstreams of a route which shares those of another one. The
+/// names of both follow.
+inline constexpr std::string_view nginx_shared_upstream_mark = "#upstream ";
+
+/// Whether two routes with the same backends can use the same upstreams.
+[[nodiscard]] bool have_equal_upstreams(const RenderOptions& options, const service::Route& one,
+                                        const service::Route& other);
+
 /// Writes the upstreams to the http block, together with each application's zones and maps. `names`
 /// contains the upstream name of each route.
 void write_upstreams(Text& text, const service::RoutingTable& table, const RenderOptions& options,
-                     const std::vector<std::string>& names, const NginxSites& sites);
+                     const std::vector<std::string>& names, const NginxSites& sites,
+                     const NginxDomains& domains);
 
 }  // namespace scrimp::proxy

@@ -21,13 +21,13 @@
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
-#include "proxy/nginx/own_servers.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/upstream_names.h"
+#include "proxy/nginx/upstreams.h"
 #include "service/application/application.h"
 
 namespace scrimp::proxy {
@@ -45,6 +45,7 @@ struct Found {
     bool defined = false;  ///< The text has an upstream block of this name.
     std::optional<service::Application> noted{};
     std::string login_note{};
+    std::string_view upstream_owner{};  ///< The upstream that it shares, if any.
 };
 
 class TextReader {
@@ -64,8 +65,7 @@ class TextReader {
                 closed_ += line;
             } else if (skip(line, "map $host $scrimp_on_")) {
                 read = read_map(line);
-            } else if (line.starts_with(nginx_certificate_map) ||
-                       line.starts_with(nginx_name_map)) {
+            } else if (line.starts_with(nginx_certificate_map) || line.starts_with("map $host ")) {
                 while (!rest_.empty() && next_line() != "}") {
                 }
             } else if (line.starts_with(nginx_application_map)) {
@@ -76,6 +76,8 @@ class TextReader {
                 read = read_set(line);
             } else if (skip(line, "upstream ")) {
                 read = read_upstream(line);
+            } else if (skip(line, nginx_shared_upstream_mark)) {
+                read = read_shared_upstream(line);
             } else if (skip(line, "listen ")) {
                 read_listen(line);
             } else if (skip(line, "server_name ")) {
@@ -146,20 +148,12 @@ class TextReader {
     /// Reads "scrimp_web {", then servers. The application's note came before it.
     bool read_upstream(std::string_view head) {
         const std::string_view name = take_word(head);
-        const std::string note = std::exchange(note_, {});
         // Upstreams for sticky sessions, retries and logins are not read: the generator makes them
         // from the application.
         if (!name.starts_with(upstream_prefix) || without_upstream_suffix(name) != name)
             return true;
-        Found& found = found_[name];
-        found.login_note = std::exchange(login_note_, {});
-        if (!note.empty()) {
-            auto application = read_note(note);
-            if (!application) return false;
-            found.noted = *std::move(application);
-        }
-        if (std::exchange(found.defined, true)) return false;
-        order_.push_back(name);
+        Found* const found = define(name);
+        if (found == nullptr) return false;
         while (!rest_.empty()) {
             std::string_view line = next_line();
             if (line == "}") return true;
@@ -167,7 +161,7 @@ class TextReader {
             const auto endpoint = parse_endpoint(take_word(line));
             if (!endpoint) return false;
             if (line.starts_with("backup")) continue;
-            service::Upstream& upstream = found.upstreams.emplace_back();
+            service::Upstream& upstream = found->upstreams.emplace_back();
             upstream.endpoint = *endpoint;
             if (skip(line, "weight=")) {
                 const std::string_view digits = take_word(line);
@@ -175,6 +169,28 @@ class TextReader {
             }
         }
         return false;
+    }
+
+    /// Reads "scrimp_web_2 scrimp_web": the first name stands for the upstream of the second.
+    bool read_shared_upstream(std::string_view line) {
+        Found* const found = define(take_word(line));
+        if (found != nullptr) found->upstream_owner = line;
+        return found != nullptr;
+    }
+
+    /// Begins a route with the notes that came before. Returns null if they are invalid, or if the
+    /// name is repeated.
+    Found* define(std::string_view name) {
+        Found& found = found_[name];
+        found.login_note = std::exchange(login_note_, {});
+        if (!note_.empty()) {
+            auto application = read_note(std::exchange(note_, {}));
+            if (!application) return nullptr;
+            found.noted = *std::move(application);
+        }
+        if (std::exchange(found.defined, true)) return nullptr;
+        order_.push_back(name);
+        return &found;
     }
 
     /// Reads "443 ssl http2;" or "8080;". A server's second `listen`, for IPv6, has the same port.
@@ -229,7 +245,9 @@ class TextReader {
                                          .protocol = found.protocol,
                                          .domains = std::move(found.domains)};
             }
-            table.routes.push_back({*std::move(found.noted), std::move(found.upstreams)});
+            const Found& owner =
+                found.upstream_owner.empty() ? found : found_[found.upstream_owner];
+            table.routes.push_back({*std::move(found.noted), owner.upstreams});
             if (!read_login_note(found.login_note, table.routes.back())) return std::nullopt;
         }
         return table;

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "proxy/generator/input_note.h"
 #include "proxy/nginx/nginx.h"
 
@@ -24,6 +26,7 @@ service::Route route(std::string_view name, std::uint16_t port,
     for (const std::string& domain : domains) {
         made.application.domains.push_back(*service::Domain::parse(domain));
     }
+    std::ranges::sort(made.application.domains);
     for (const char* endpoint : {"10.0.0.1:80", "[fd00::7]:8080"}) {
         service::Upstream upstream;
         upstream.endpoint = *parse_endpoint(endpoint);
@@ -220,7 +223,7 @@ TEST(NginxReading, refuses_what_is_not_as_it_was_asked) {
         EXPECT_NE(at, std::string::npos) << from;
         return other.replace(at, from.size(), to);
     };
-    EXPECT_FALSE(check_nginx_rendering(changed("allow 10.0.0.0/8;", "allow all;"), options()));
+    EXPECT_FALSE(check_nginx_rendering(changed("10.0.0.0/8 1;", "0.0.0.0/0 1;"), options()));
     EXPECT_FALSE(check_nginx_rendering(changed("\"seat\"", "\"neat\""), options()));
     EXPECT_FALSE(check_nginx_rendering(changed("#: ", "#: {"), options()));
     EXPECT_FALSE(

@@ -11,10 +11,10 @@
 
 namespace scrimp::app {
 
-// Finds rules of the operator's own that a candidate would lift. nginx applies `allow`, `deny` and
-// `auth_basic` of the http block to a location only if that has none of its own, so one application
-// that announces `deny` would be open to everybody whom the operator keeps out. `satisfy any` makes
-// one of an application's guards enough. The stream block is alike.
+// Finds rules of the operator's own that a candidate would lift. nginx applies an access rule of
+// the http or stream block to a server or location only if that has none of the same kind, so a TCP
+// application that announces `deny` would be open to everybody whom the operator keeps out.
+// `satisfy any` makes one of an application's guards enough.
 
 /// The operator's rules that the generated `text` lifts at the place of `target`, as "FILE:LINE:
 /// DIRECTIVE", in nginx's order. Reads nginx's configuration from `main` on if `text` has rules at
