@@ -69,6 +69,7 @@ class Remembering(PasswordCase):
         for path in self.password_files():
             os.unlink(path)
         self.assertEqual(self.statuses("ann:secret", "ann:other"), [200, 403])
+        self.assertEqual(self.statuses("ann:secret", client=GUESSER), [403])
         folder, = re.findall(r'proxy_cache_path "(.*?)"', self.lb.proxy.text())
         self.assertEqual(os.listdir(folder), [])
         for path in pathlib.Path(self.lb.proxy.prefix).rglob("*"):
@@ -136,7 +137,6 @@ class Guessing(PasswordCase):
         with ThreadPoolExecutor(50) as pool:
             page = pool.map(lambda _: self.get("ann:secret", Cookie="session=ann").status, range(50))
         self.assertEqual(set(page), {200})
-        self.assertEqual(self.get("ann:secret", "2001:db8:0:a::1", Cookie="session=ann").status, 200)
         self.assertLess(len(responses()), len(guesses))
 
 

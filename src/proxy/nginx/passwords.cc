@@ -213,7 +213,7 @@ void write_password_locations(Text& text, bool has_exemptions) {
     text.line("client_max_body_size 0;");
     write_check_forwarding(text, "$scrimp_passwords", "$scrimp_realm");
     text.line("proxy_cache scrimp_passwords;");
-    text.line("proxy_cache_key \"$scrimp_passwords $http_authorization\";");
+    text.line("proxy_cache_key \"$scrimp_passwords $http_authorization\\n$scrimp_limit_key\";");
     text.line("proxy_cache_valid 418 1d;");
     // Requests with the same password wait for the first one's result.
     text.line("proxy_cache_lock on;");

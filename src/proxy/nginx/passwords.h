@@ -1,4 +1,4 @@
-// Basic auth that hashes a right password once a day, and limits guesses.
+// Basic auth that hashes a right password once a day for each client, and limits guesses.
 //
 // `auth_basic` would hash the password for every request, which blocks the worker. So a subrequest
 // asks an internal server on a loopback address, which has `auth_basic` and reports success as
@@ -7,7 +7,8 @@
 // only be hashed more often.
 //
 // The key begins with the fingerprint of the password file, so a changed file has no entries. No
-// visitor knows the fingerprint, and so none can construct two keys with the same MD5.
+// visitor knows the fingerprint, and so none can construct two keys with the same MD5. The key ends
+// with the client's address, or a guesser could test passwords against the entries without limit.
 //
 // The internal server spaces the hashes by twice their duration. A client that has needed several
 // hashes recently first waits in a slow lane, which uses at most a quarter of that rate. Guessers
@@ -34,7 +35,7 @@ inline constexpr std::string_view nginx_password_subrequest = "/.well-known/scri
     const std::vector<service::Credential>& credentials);
 
 /// Writes the internal server and its zones to the http block, if a route has passwords. The block
-/// must have write_limit_key() too.
+/// must have write_limit_zones() too.
 void write_password_server(Text& text, const RenderOptions& options,
                            const service::RoutingTable& table);
 
