@@ -113,6 +113,12 @@ class RateLimit(Bypasses):
                                ("64:ff9b::c000:206", 200), ("64:ff9b::c000:206", 429)):
             response = balancer.get(headers={"X-Forwarded-For": client})
             self.assertEqual(response.status, status, client)
+        self.serve(balancer, OTHER, "--rate-limit", "1/m")
+        balancer.wait_for_old_workers()
+        for domain in (WEB, OTHER):  # Each site counts the client separately.
+            statuses = [balancer.get(domain, headers={"X-Forwarded-For": "192.0.2.9"}).status
+                        for _ in range(2)]
+            self.assertEqual(statuses, [200, 429], domain)
 
 
 class PrivateFolders(Bypasses):

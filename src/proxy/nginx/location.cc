@@ -408,7 +408,8 @@ class PlaceWriter {
 
     void rate_limit() {
         if (!options_.rate_limit) return;
-        write_limit(text_, place_.limit_zone, *options_.rate_limit, named(limited_location));
+        write_limit(text_, place_.values.refer_to(place_.upstream), *options_.rate_limit,
+                    named(limited_location));
     }
 
     /// Ordinary requests inherit the default limits from the server.

@@ -67,7 +67,7 @@ struct NginxPlace {
     /// The result of nginx_request_headers() that the server block has written.
     std::span<const service::Header> inherited_headers;
     std::string_view set_cookie;  ///< A variable, or empty.
-    std::string_view limit_zone;  ///< Where the rates of clients are.
+    std::string_view upstream;    ///< The name of the route's own upstream.
     const FolderRules& folder;
     const NginxAddressLists& address_lists;
     NginxSiteValues& values;

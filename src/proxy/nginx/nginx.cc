@@ -136,7 +136,7 @@ class Renderer {
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
         write_caching_maps(text_, table_);
-        write_limit_key(text_, table_);
+        write_limit_zones(text_, table_);
         hash_bucket();
         tls_.write_map(text_);
         const auto own = nginx_own_servers(domains_, sites_, tls_);

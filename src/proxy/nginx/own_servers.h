@@ -2,7 +2,7 @@
 //
 // A server takes about 200 kB, so sites share one if their locations are the same text once
 // variables stand for their values (site_values.h). What no variable can express stays in that
-// text, and so keeps a site apart: its paths, its timeouts, a zone for rates. No list of such
+// text, and so keeps a site apart: its paths, timeouts and limits. No list of such
 // options exists that could miss one.
 #pragma once
 

@@ -68,7 +68,11 @@ TEST(NginxOwnServers, are_shared_by_sites_that_differ_only_in_values) {
 
 TEST(NginxOwnServers, keep_the_rates_of_sites_apart) {
     const std::string_view limited = R"("rate-limit": {"rate": "5/s", "burst": 3})";
-    EXPECT_FALSE(has_shared_server(sites_with({limited, limited})));
+    const std::string text = sites_with({limited, limited});
+    EXPECT_NE(text.find("set $scrimp_limited $scrimp_at_443_2;"), std::string::npos);
+    EXPECT_NE(text.find("\n    a1.example scrimp_app1;\n"), std::string::npos);
+    EXPECT_FALSE(
+        has_shared_server(sites_with({limited, R"("rate-limit": {"rate": "6/s", "burst": 3})"})));
 }
 
 TEST(NginxOwnServers, hide_the_header_values_in_their_maps) {

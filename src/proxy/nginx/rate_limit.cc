@@ -1,52 +1,63 @@
 #include "proxy/nginx/rate_limit.h"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <cstdint>
+#include <map>
+#include <string>
 
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
 
-/// A client takes 128 bytes of a zone.
-constexpr std::size_t zone_kilobytes = limited_clients_max * 128 / 1000;
+/// A client takes 128 bytes of a zone, or 256 if the site's name is long.
+constexpr std::size_t zone_kilobytes = limited_clients_max * 256 / 1000;
+/// A zone grows with its sites up to this number. When it is full, nginx forgets the clients that
+/// have been silent for longest.
+constexpr std::size_t zone_sites_max = 8;
 
-constexpr std::string_view limit_key = "$scrimp_limit_key";
+std::string rate_of(const service::RateLimit& limit) {
+    return fmt::format("{}r/{}", limit.requests,
+                       limit.period == std::chrono::seconds{1} ? 's' : 'm');
+}
 
 }  // namespace
 
-std::string nginx_limit_zone(std::string_view upstream) {
-    return fmt::format("limit_{}", upstream);
-}
-
-void write_limit_key(Text& text, const service::RoutingTable& table) {
-    const auto has_limit = [](const service::Route& route) {
+void write_limit_zones(Text& text, const service::RoutingTable& table) {
+    std::map<std::string, std::size_t> sites_by_rate;
+    bool has_passwords = false;
+    for (const service::Route& route : table.routes) {
         const service::Options& options = *route.application.options;
-        return options.rate_limit || !options.basic_auth.empty();
-    };
-    if (std::ranges::none_of(table.routes, has_limit)) return;
-    text.open(fmt::format("map $binary_remote_addr {}", limit_key));
+        if (options.rate_limit) ++sites_by_rate[rate_of(*options.rate_limit)];
+        has_passwords |= !options.basic_auth.empty();
+    }
+    if (sites_by_rate.empty() && !has_passwords) return;
+    text.open("map $binary_remote_addr $scrimp_limit_key");
     text.line("default $binary_remote_addr;");
     // Addresses in ::/8 stay whole, because they embed IPv4 addresses (mapped and NAT64).
     text.line(R"("~(?s)^(?<scrimp_subnet>[^\x00].{7}).{8}" $scrimp_subnet;)");
     text.close();
+    if (!sites_by_rate.empty()) write_nginx_variable(text, "scrimp_limited", "");
+    for (const auto& [rate, sites] : sites_by_rate) {
+        // A new size resets the counters, so it changes rarely.
+        text.line(fmt::format(
+            "limit_req_zone \"$scrimp_limited $scrimp_limit_key\" zone=scrimp_{0}:{1}k rate={0};",
+            rate, zone_kilobytes * std::bit_ceil(std::min(sites, zone_sites_max))));
+    }
 }
 
-void write_limit_zone(Text& text, std::string_view zone, const service::RateLimit& limit) {
-    text.line(fmt::format("limit_req_zone {} zone={}:{}k rate={}r/{};", limit_key, zone,
-                          zone_kilobytes, limit.requests,
-                          limit.period == std::chrono::seconds{1} ? 's' : 'm'));
-}
-
-void write_limit(Text& text, std::string_view zone, const service::RateLimit& limit,
+void write_limit(Text& text, std::string_view site, const service::RateLimit& limit,
                  std::string_view refusal) {
     // nginx's burst does not count the request that the rate admits.
     const std::string burst =
         limit.burst > 1 ? fmt::format(" burst={} nodelay", limit.burst - 1) : std::string();
-    text.line(fmt::format("limit_req zone={}{};", zone, burst));
+    text.line(fmt::format("set $scrimp_limited {};", site));
+    text.line(fmt::format("limit_req zone=scrimp_{}{};", rate_of(limit), burst));
     text.line("limit_req_status 429;");
     text.line("limit_req_log_level info;");  // A rejection is not an error.
     text.line("limit_req_dry_run off;");     // The operator's http block may turn it on.

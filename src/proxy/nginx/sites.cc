@@ -204,7 +204,7 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .login_tls = route.login_tls,
                        .inherited_headers = location.inherited.request_headers,
                        .set_cookie = set_cookie,
-                       .limit_zone = nginx_limit_zone(upstream),
+                       .upstream = upstream,
                        .folder = location.options.is_cache_origin ? FolderRules()
                                                                   : folder_rules(index_, matcher),
                        .address_lists = address_lists_,

@@ -9,7 +9,6 @@
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/quoting.h"
-#include "proxy/nginx/rate_limit.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/variables.h"
@@ -90,8 +89,6 @@ void write_upstreams(Text& text, const service::RoutingTable& table, const Rende
             write_login_upstream(text, sites.login_upstream(i), *login);
         if (application.options || with_locations.contains(i)) write_note(text, application);
         write_login_note(text, route);
-        if (const auto& limit = application.options->rate_limit)
-            write_limit_zone(text, nginx_limit_zone(names[i]), *limit);
         if (const std::size_t owner = sites.upstream_owner(i); owner != i) {
             text.line(fmt::format("{}{} {}", nginx_shared_upstream_mark, names[i], names[owner]));
             continue;

@@ -23,7 +23,7 @@ inline constexpr std::string_view nginx_shared_upstream_mark = "#upstream ";
 [[nodiscard]] bool have_equal_upstreams(const RenderOptions& options, const service::Route& one,
                                         const service::Route& other);
 
-/// Writes the upstreams to the http block, together with each application's zones and maps. `names`
+/// Writes the upstreams to the http block, together with each application's maps. `names`
 /// contains the upstream name of each route.
 void write_upstreams(Text& text, const service::RoutingTable& table, const RenderOptions& options,
                      const std::vector<std::string>& names, const NginxSites& sites,
