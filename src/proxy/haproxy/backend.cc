@@ -11,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/haproxy/concurrency.h"
 #include "proxy/haproxy/logs.h"
+#include "proxy/haproxy/passwords.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {

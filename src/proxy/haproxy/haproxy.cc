@@ -50,6 +50,7 @@
 #include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
 #include "proxy/haproxy/logs.h"
+#include "proxy/haproxy/passwords.h"
 #include "proxy/haproxy/rules.h"
 #include "proxy/haproxy/tls.h"
 #include "service/routing/login_services.h"
@@ -132,6 +133,7 @@ class HaproxyRenderer {
         if (options_.http3) http3_settings();
         login_settings();
         write_haproxy_hold_script(text_, options_, table_);
+        write_haproxy_password_script(text_, options_, table_);
         defaults();
         if (options_.http_port != 0) plain_frontend();
         const std::set<std::uint16_t> plain = service::plain_ports(table_, options_.http_port);
@@ -182,7 +184,7 @@ class HaproxyRenderer {
     }
 
     void login_settings() {
-        if (has_logins(table_)) write_haproxy_login_script(text_, options_);
+        if (has_logins(table_)) write_haproxy_login_script(text_, options_, table_);
         if (!has_several_client_cas(table_)) return;
         text_.line("global");
         rule("tune.ssl.cachesize 0");

@@ -145,7 +145,7 @@ TEST(HaproxyOptions, lets_in_who_may_come_in) {
     EXPECT_SAYS(text, "userlist scrimp_web\n    user 'joe' password '$6$salt$hash'\n");
     const auto denied = text.find("http-request deny deny_status 403 if scrimp_denied\n");
     const auto allowed = text.find("http-request deny deny_status 403 unless scrimp_allowed\n");
-    const auto asked = text.find("http-request auth realm web unless { http_auth(scrimp_web) }\n");
+    const auto asked = text.find("http-request lua.scrimp_password web ");
     ASSERT_NE(asked, std::string::npos) << text;
     EXPECT_LT(denied, allowed);
     EXPECT_LT(allowed, asked);

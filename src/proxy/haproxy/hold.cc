@@ -7,13 +7,11 @@
 
 #include "proxy/generator/hold.h"
 #include "proxy/haproxy/extra_files.h"
+#include "proxy/haproxy/passwords.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
 namespace {
-
-/// Outside a deployment, an HAProxy that was built without Lua must accept the configuration.
-constexpr std::string_view if_lua_is_available = ".if feature(LUA)";
 
 /// `exempt`: conditions for requests that do not wait.
 void write_gate_request(Text& text, const HaproxyBackend& backend, std::string_view path,
@@ -30,7 +28,7 @@ void write_gate_request(Text& text, const HaproxyBackend& backend, std::string_v
 void write_gate_request_while_stopping(Text& text, const HaproxyBackend& backend,
                                        std::string_view application, std::string_view exempt) {
     if (backend.hold_socket.empty()) return;
-    write_haproxy_rule(text, if_lua_is_available);
+    write_haproxy_rule(text, haproxy_if_lua);
     write_gate_request(text, backend, fmt::format("/{}", application),
                        fmt::format(" || !{{ stopping }}{}", exempt));
     write_haproxy_rule(text, ".endif");
@@ -55,8 +53,9 @@ end, 2)
         hold_response_timeout.count(), hold_rejected_status);
     const std::string path = write_haproxy_file(text, options, script);
     text.line("global");
-    if (!is_holding) write_haproxy_rule(text, if_lua_is_available);
-    write_haproxy_rule(text, "lua-load-per-thread " + path);
+    // Outside a deployment, an HAProxy that was built without Lua must accept the configuration.
+    if (!is_holding) write_haproxy_rule(text, haproxy_if_lua);
+    write_haproxy_rule(text, haproxy_lua_load(table) + path);
     if (!is_holding) write_haproxy_rule(text, ".endif");
     text.blank();
 }

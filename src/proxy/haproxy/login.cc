@@ -6,6 +6,7 @@
 #include "proxy/generator/login.h"
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/extra_files.h"
+#include "proxy/haproxy/passwords.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
@@ -82,10 +83,11 @@ end)
 
 }  // namespace
 
-void write_haproxy_login_script(Text& text, const RenderOptions& options) {
+void write_haproxy_login_script(Text& text, const RenderOptions& options,
+                                const service::RoutingTable& table) {
     const std::string path = write_haproxy_file(text, options, login_script);
     text.line("global");
-    write_haproxy_rule(text, "lua-load-per-thread " + path);
+    write_haproxy_rule(text, haproxy_lua_load(table) + path);
     text.blank();
 }
 

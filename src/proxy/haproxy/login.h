@@ -12,7 +12,8 @@
 namespace scrimp::proxy {
 
 /// Writes a `global` section. Needed once if there is a login.
-void write_haproxy_login_script(Text& text, const RenderOptions& options);
+void write_haproxy_login_script(Text& text, const RenderOptions& options,
+                                const service::RoutingTable& table);
 
 /// The socket of a login service. `service`: the name of its backend.
 [[nodiscard]] std::string haproxy_login_socket(const RenderOptions& options,

@@ -23,6 +23,7 @@
 #include "proxy/generator/redirects.h"
 #include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
+#include "proxy/haproxy/passwords.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {
@@ -465,16 +466,6 @@ bool haproxy_has_own_headers(const service::Application& application) {
     });
 }
 
-void write_haproxy_users(Text& text, std::string_view name, const Options& options) {
-    if (options.basic_auth.empty()) return;
-    text.blank();
-    text.line(fmt::format("userlist {}", name));
-    for (const auto& who : options.basic_auth) {
-        rule(text, fmt::format("user {} password {}", haproxy_quoted(who.user),
-                               haproxy_quoted(who.hash)));
-    }
-}
-
 void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     const service::Application& application = backend.route.application;
     const Options& options = *application.options;
@@ -489,10 +480,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     const std::string exempt =
         fmt::format("{}{}", forwards_preflights(options) ? fmt::format(" || {}", is_preflight) : "",
                     needs_either(options) ? " || scrimp_allowed" : "");
-    if (!options.basic_auth.empty()) {
-        rule(text, fmt::format("http-request auth realm {} unless {{ http_auth({}) }}{}",
-                               application.name.text(), backend.name, exempt));
-    }
+    if (!options.basic_auth.empty()) write_haproxy_password_check(text, backend, exempt);
     if (const auto& login = options.forward_auth) {
         write_haproxy_login_hold(text, backend, exempt + haproxy_open_paths(*login));
         write_haproxy_login(text, *login, backend.login_socket, exempt);

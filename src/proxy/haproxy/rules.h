@@ -22,6 +22,9 @@ namespace scrimp::proxy {
 /// Set by a backend that writes default headers itself. Those of its frontend do not apply then.
 inline constexpr std::string_view haproxy_own_headers = "var(txn.scrimp_own_headers)";
 
+/// Begins lines that an HAProxy without Lua skips. `.endif` ends them.
+inline constexpr std::string_view haproxy_if_lua = ".if feature(LUA)";
+
 /// Writes a line to the open section.
 void write_haproxy_rule(Text& text, std::string_view words);
 
@@ -50,9 +53,6 @@ void write_haproxy_without_hsts(Text& text, std::span<const service::Domain> dom
 
 /// Whether the application needs other default headers than its frontend writes.
 [[nodiscard]] bool haproxy_has_own_headers(const service::Application& application);
-
-/// Writes the userlist `name`, which the rules below refer to; nothing without basic-auth.
-void write_haproxy_users(Text& text, std::string_view name, const service::Options& options);
 
 /// Writes to the backend of an HTTP application.
 void write_haproxy_rules(Text& text, const HaproxyBackend& backend);
