@@ -1,6 +1,7 @@
 #include "proxy/caddy/guards.h"
 
 #include <cctype>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,28 @@ constexpr std::string_view only_upgrade =
 std::string unless(const std::vector<std::string>& matchers, const std::string& handlers) {
     if (matchers.empty()) return handlers;
     return caddy::only_for(fmt::format(R"({{"not": [{}]}})", fmt::join(matchers, ", ")), handlers);
+}
+
+/// Matches the base64 of "USER:" and any password. The last digit may include bits of the password.
+std::string user_pattern(const std::string& user) {
+    const std::size_t last = ((user.size() + 1) * 8 - 1) / 6;
+    std::set<char> digits;
+    for (int next = 0; next < 256; next += 16)
+        digits.insert(base64_encode(user + ':' + static_cast<char>(next))[last]);
+    return fmt::format("\\Q{}\\E[{}]", base64_encode(user + ':').substr(0, last),
+                       fmt::join(digits, ""));
+}
+
+/// For an unknown user Caddy computes a bcrypt hash of cost 14, which takes a second. This handler
+/// clears such credentials, so that the request is rejected without a hash.
+std::string clear_unknown_users(const std::vector<service::Credential>& credentials) {
+    std::vector<std::string> users;
+    users.reserve(credentials.size());
+    for (const auto& each : credentials) users.push_back(user_pattern(each.user));
+    return fmt::format(
+        R"({{"handler": "headers", "request": {{"replace": {{"Authorization": )"
+        R"([{{"search_regexp": {}, "replace": "$1"}}]}}}}}})",
+        json_string(fmt::format("^(?:((?i:basic) (?:{}).*)|.*)$", fmt::join(users, "|"))));
 }
 
 std::string password_check(const std::vector<service::Credential>& credentials) {
@@ -128,7 +151,8 @@ void write_caddy_logins(JsonWriter& json, const RenderOptions& caddy, const serv
     std::vector<std::string> exempt;
     if (forwards_preflights(options)) exempt.emplace_back(caddy::preflight);
     if (needs_either(options)) exempt.push_back(caddy_client_from(caddy, options.allow));
-    if (!options.basic_auth.empty()) json.raw(unless(exempt, password_check(options.basic_auth)));
+    if (const auto& users = options.basic_auth; !users.empty())
+        json.raw(unless(exempt, clear_unknown_users(users) + ", " + password_check(users)));
     if (!options.forward_auth) return;
     if (!options.forward_auth->open_paths.empty())
         exempt.push_back(open_matcher(*options.forward_auth));
