@@ -41,6 +41,7 @@ Result<std::unique_ptr<Balancer>> Balancer::open(
                                                     readers, std::move(history), std::move(start)));
     balancer->openings_.begin(served);
     balancer->lockouts_.begin(guard_record);
+    balancer->proxy_.set_traffic(balancer->traffic());
     balancer->proxy_.begin(served, needs_record);
     balancer->routes_.restore(remembered.value_or(std::vector<service::SnapshotMember>()),
                               known_at);

@@ -50,6 +50,8 @@ class ProxyDriver {
     /// history lacks its text or its guards.
     void begin(const service::RoutingTable& served, bool needs_record);
     void apply(const Config& config);
+    /// See proxy::Rollout::set_traffic().
+    void set_traffic(const proxy::TrafficCounts* traffic) { rollout_.set_traffic(traffic); }
     /// Hands the registry's table to the proxy.
     void roll_out();
     void pin(const std::string& name, const std::string& text) { driver_.handle_pin(name, text); }

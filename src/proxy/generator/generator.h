@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -74,6 +75,9 @@ struct RenderOptions {
     TlsProfile tls_profile = TlsProfile::Intermediate;
     /// Null: certificates were not read, and every name gets the fallback.
     std::shared_ptr<const Certificates> certificates = nullptr;
+    /// The names of the certificates that have the most traffic. nginx gives them servers of their
+    /// own (proxy/generator/shared_certificates.h).
+    std::set<std::string> busy_certificates = {};
     /// For a generator that obtains_certificates; nothing if the proxy is not to do so.
     std::optional<AutomaticHttps> automatic_https = {};
     /// 1025001 stands for 1.25.1. 0: the proxy was not asked, and Debian 12's is assumed.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include "base/bytes.h"
 #include "base/lines.h"
 #include "base/strings.h"
+#include "proxy/generator/shared_certificates.h"
 #include "service/application/metadata.h"
 #include "service/application/option_values.h"
 #include "text/json.h"
@@ -148,6 +150,11 @@ bool read_page(std::string_view coded, RenderOptions& options) {
     return true;
 }
 
+bool read_busy(std::string_view name, std::set<std::string>& names) {
+    names.emplace(name);
+    return is_certificate_name(name) && names.size() <= busy_certificates_max;
+}
+
 bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
                 RenderOptions& options, NotedCertificates& certificates) {
     if (key == "route") return read_route(value, table);
@@ -182,6 +189,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         if (!certificates.all.empty()) certificates.all.back().encrypted_copy = value;
         return !certificates.all.empty() && is_fingerprint(value);
     }
+    if (key == "busy") return read_busy(value, options.busy_certificates);
     if (key == "list") return certificates.read_list(value, options);
     if (key == "page") return read_page(value, options);
     if (key == "version") return read_number(value, options.proxy_version);
@@ -258,6 +266,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
             add("list ", file.substr(0, file.find('.')));
         }
     }
+    for (const std::string& name : options.busy_certificates) add("busy ", name);
     if (!options.error_page.empty()) add("page ", base64_encode(options.error_page));
     add("version ", std::to_string(options.proxy_version));
     add("traffic-group ", std::to_string(options.traffic_group));
@@ -316,6 +325,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     service::RoutingTable table;
     NotedCertificates noted;
     options.identity.clear();
+    options.busy_certificates.clear();
     options.request_capacity = 0;
     options.uses_ca_directory = false;
     options.container_endpoints.clear();

@@ -13,6 +13,11 @@ namespace {
 
 using Seconds = std::chrono::duration<double>;
 
+/// A whole day, so that the time of day has little effect on TrafficCounts::recent_requests().
+constexpr Duration recent_half_life = std::chrono::hours{24};
+/// Recent requests are kept for so many more applications than the table has.
+constexpr std::size_t former_max = 1000;
+
 /// Latencies are counted in classes: each millisecond up to 8, then four classes up to the double.
 /// So a percentile is off by an eighth at most. The last class has all from two minutes on.
 constexpr std::size_t exact_classes = 8;
@@ -212,8 +217,27 @@ void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::stri
 }
 
 void TrafficCounts::add(Instant now, std::string_view name, const ServedRequests& served) {
-    if (const ProxyName* const found = find_sorted(names_, name, &ProxyName::text))
-        sites_[found->site].all.add(now, served);
+    const ProxyName* const found = find_sorted(names_, name, &ProxyName::text);
+    if (found == nullptr) return;
+    sites_[found->site].all.add(now, served);
+    add_recent(now, sites_[found->site].application, served.requests);
+}
+
+void TrafficCounts::add_recent(Instant now, const service::Name& application,
+                               std::uint64_t requests) {
+    if (requests == 0) return;
+    // Halving also forgets the quietest applications, which limits the memory of former ones.
+    while (now - halved_at_ >= recent_half_life || recent_.size() > sites_.size() + former_max) {
+        for (auto& [name, count] : recent_) count /= 2;
+        std::erase_if(recent_, [](const auto& each) { return each.second == 0; });
+        halved_at_ = std::min(now, halved_at_ + recent_half_life);
+    }
+    recent_[application] += requests;
+}
+
+std::uint64_t TrafficCounts::recent_requests(const service::Name& application) const {
+    const auto found = recent_.find(application);
+    return found == recent_.end() ? 0 : found->second;
 }
 
 void TrafficCounts::add(Instant now, std::string_view name, std::string_view endpoint,

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -112,6 +113,9 @@ class TrafficCounts {
     [[nodiscard]] std::optional<TrafficFigures> figures(Instant now, const std::string& application,
                                                         std::uint16_t listen_port,
                                                         std::string_view endpoint) const;
+    /// Returns a count of the application's requests that is halved every day. Unlike the figures,
+    /// it is kept while the application has no route.
+    [[nodiscard]] std::uint64_t recent_requests(const service::Name& application) const;
 
   private:
     using NameOnPort = std::pair<std::string_view, std::uint16_t>;
@@ -139,6 +143,7 @@ class TrafficCounts {
                                             bool with_steps) const;
 
     [[nodiscard]] bool is_sample(Instant now) const;
+    void add_recent(Instant now, const service::Name& application, std::uint64_t requests);
 
     Observer observer_;
     Instant began_;
@@ -147,6 +152,8 @@ class TrafficCounts {
     std::vector<Site> sites_;
     std::vector<Backend> backends_;
     std::vector<ProxyName> names_;
+    std::map<service::Name, std::uint64_t> recent_;
+    Instant halved_at_ = began_;
 };
 
 /// Reads what one kind of proxy tells of its requests.

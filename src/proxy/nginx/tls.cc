@@ -117,18 +117,16 @@ std::set<std::string_view> covered_by_wildcards(const ChosenNames& chosen,
 }
 
 /// Returns the certificates that keep a server of their own although they could share one. If not
-/// all fit, only those of sites are kept. They are the first by name, because a renewal does not
-/// change that order.
+/// all fit, only those of sites are kept: the busy ones, and then the first by name while the
+/// budget lasts. A renewal does not change that order.
 std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOptions& options,
                                          const ChosenNames& chosen, const NginxTls::Names& names) {
     if (names.port != options.https_port) return {};
     std::set<std::pair<std::string_view, std::size_t>> candidates;
     for (const auto& [name, choice] : chosen) {
-        if (choice.first && tls.choose_shared(name) == NginxTls::by_name)
+        if (choice.first && tls.choose_mapped(name) == NginxTls::by_name)
             candidates.emplace(options.certificates->all()[*choice.first].name, *choice.first);
     }
-    // With its maps and TLS contexts, the shared server needs about as much memory as three others.
-    constexpr std::size_t shared_server_cost = 3;
     const bool all_fit = names.own_servers + candidates.size() <= server_budget;
     const std::size_t used = names.own_servers + (all_fit ? 0 : shared_server_cost);
     std::set<NginxTls::Choice> of_sites;
@@ -136,6 +134,10 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
         for (const service::Domain* domain : *domains) of_sites.insert(tls.choose(*domain));
     }
     std::set<NginxTls::Choice> kept;
+    for (const auto& [name, certificate] : candidates) {
+        if (options.busy_certificates.contains(std::string(name)) && of_sites.contains(certificate))
+            kept.insert(certificate);
+    }
     for (const auto& [name, certificate] : candidates) {
         if (used + kept.size() >= server_budget) break;
         if (all_fit || of_sites.contains(certificate)) kept.insert(certificate);
@@ -240,7 +242,8 @@ std::vector<service::Domain> read_away(std::string_view text) {
 
 bool is_certificate_comment(std::string_view line) {
     return line.starts_with(certificate_words) || line.starts_with(fallback_words) ||
-           line.starts_with(more_words) || line.starts_with(handshake_sample_comment);
+           line.starts_with(busy_certificate_comment) || line.starts_with(more_words) ||
+           line.starts_with(handshake_sample_comment);
 }
 
 Certificates read_certificates(std::string_view text) {
@@ -316,6 +319,8 @@ void NginxTls::write_facts(Text& text) const {
     }
     for (const Certificate& certificate : options_.certificates->all()) {
         write_certificate(text, certificate_words, certificate);
+        if (options_.busy_certificates.contains(certificate.name))
+            text.line(std::string(busy_certificate_comment) + certificate.name);
     }
 }
 
@@ -323,13 +328,20 @@ NginxTls::Choice NginxTls::choose(const service::Domain& domain) const {
     return options_.certificates ? options_.certificates->find(domain) : std::nullopt;
 }
 
-NginxTls::Choice NginxTls::choose_shared(const service::Domain& domain) const {
+NginxTls::Choice NginxTls::choose_mapped(const service::Domain& domain) const {
     const Choice own = choose(domain);
     // A longer name has no room in the map.
     const bool is_mapped = own && !encrypted_path_.empty() &&
                            !options_.certificates->all()[*own].encrypted_copy.empty() &&
                            domain.text().size() <= domain_bytes_in_default_bucket;
     return is_mapped ? by_name : own;
+}
+
+NginxTls::Choice NginxTls::choose_shared(const service::Domain& domain) const {
+    const Choice own = choose(domain);
+    const bool is_busy =
+        own && options_.busy_certificates.contains(options_.certificates->all()[*own].name);
+    return is_busy ? own : choose_mapped(domain);
 }
 
 NginxTls::Choice NginxTls::settle(Choice choice, const Domains& names) const {
@@ -353,7 +365,7 @@ void NginxTls::write_map(Text& text) const {
     text.open(nginx_certificate_map);
     text.line("hostnames;");
     for (const auto& [name, at] : options_.certificates->names()) {
-        if (choose_shared(name) != by_name) continue;
+        if (choose_mapped(name) != by_name) continue;
         text.line(fmt::format("{} {};", nginx_map_key(name.text()),
                               options_.certificates->all()[at].encrypted_copy));
     }
@@ -407,7 +419,7 @@ std::vector<NginxTls::Group> NginxTls::groups(const Names& names) const {
     for (const auto& [name, choice] : chosen) {
         if (redundant.contains(name.text())) continue;
         Group& group =
-            by_certificate[unshared.contains(choice.first) ? choice.first : choose_shared(name)];
+            by_certificate[unshared.contains(choice.first) ? choice.first : choose_mapped(name)];
         group.names.push_back(choice.second);
         if (!has_for(claimed, name.text(), Star::Any)) group.unclaimed.insert(choice.second);
     }

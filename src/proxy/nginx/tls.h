@@ -3,7 +3,8 @@
 // nginx chooses the server, and so the certificate, by the requested name (SNI). So a port has one
 // server for each certificate of its domains, which takes about 200 kB. Beyond a budget, the
 // certificates with an encrypted copy share one server: a map gives the file for the name, and a
-// worker reads it at each full handshake. The path never has the name that the client has sent.
+// worker reads it at each full handshake. The path never has the name that the client has sent. The
+// sites of RenderOptions::busy_certificates do not use that map.
 //
 // The default server rejects the handshake for a name that has neither a certificate nor an
 // application: browsers could only show a warning. Names with a certificate but no application get
@@ -79,6 +80,8 @@ class NginxTls {
     /// Never by_name.
     [[nodiscard]] Choice choose(const service::Domain& domain) const;
     /// by_name if that is possible.
+    [[nodiscard]] Choice choose_mapped(const service::Domain& domain) const;
+    /// The choice for a site: like choose_mapped(), but never by_name for a busy certificate.
     [[nodiscard]] Choice choose_shared(const service::Domain& domain) const;
     using Domains = std::vector<const service::Domain*>;
     /// Returns the choice for a server with these names. It replaces by_name if they all have the

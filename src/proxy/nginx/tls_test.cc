@@ -289,6 +289,52 @@ TEST(NginxTls, spends_the_rest_of_the_budget_on_the_first_certificates_that_have
                                               "e.example /state/e.pem"}));
 }
 
+TEST(NginxTls, gives_busy_certificates_their_servers_first_and_beyond_the_budget) {
+    const auto table = table_of({{443, "c.example"}, {443, "d.example"}, {443, "e.example"}});
+    RenderOptions options = options_with_copies("abcdef01");
+    options.busy_certificates = {"e", "f"};  // "f" has no site.
+    const auto own_servers_within = [&](std::size_t remaining) {
+        const auto all = with_own_servers(table, server_budget - remaining);
+        Servers servers = servers_on("443", render_nginx(all, options)->text);
+        std::erase_if(servers, [](const std::string& server) { return server.starts_with('_'); });
+        return servers;
+    };
+    EXPECT_EQ(own_servers_within(5), (Servers{"c.example /state/c.pem", "e.example /state/e.pem"}));
+    EXPECT_EQ(own_servers_within(0), Servers{"e.example /state/e.pem"});
+}
+
+TEST(NginxTls, takes_a_busy_certificate_out_of_a_server_for_equal_options) {
+    auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
+    for (service::Route& route : table.routes)
+        route.application.options = service::SharedOptions(service::Options{.body_limit_bytes = 1});
+    RenderOptions options = options_with_copies();
+    options.busy_certificates = {"c"};
+    EXPECT_EQ(servers_on("443", render_nginx(table, options)->text),
+              (Servers{"_ rejected by default",
+                       "_01 a.example b.example /lb/.scrimplb-encrypted/$scrimp_certificate.pem",
+                       "c.example /state/c.pem"}));
+}
+
+TEST(NginxTls, verifies_a_text_by_its_own_busy_certificates) {
+    std::vector<Certificate> all = {named("a", 9, {"a.example"}), named("b", 9, {"b.example"})};
+    for (Certificate& each : all) {
+        each.encrypted_copy = std::string(certificate_digits, each.name.front());
+        ASSERT_TRUE(place_in("/state", each));
+    }
+    RenderOptions options = options_with(all);
+    options.target_path = "/lb/a.conf";
+    options.certificate_copies = "/state";
+    options.busy_certificates = {"b"};
+    const auto table = with_own_servers(table_of({{443, "a.example"}, {443, "b.example"}}));
+    std::string text = render_nginx(table, options)->text;
+    EXPECT_EQ(busy_certificates_in(text), options.busy_certificates);
+    options.busy_certificates = {"a"};
+    const auto read = check_nginx_rendering(text, options);
+    EXPECT_TRUE(read) << read.error().message;
+    replace_all(text, "# Busy certificate b", "# Busy certificate unknown");
+    EXPECT_FALSE(check_nginx_rendering(text, options));
+}
+
 TEST(NginxTls, names_samples_only_among_the_certificates_that_are_read_at_the_handshake) {
     auto table = table_of({{443, "a.example"}, {443, "b.example"}, {443, "c.example"}});
     table.routes[0].application.options =

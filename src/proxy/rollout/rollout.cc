@@ -11,11 +11,14 @@
 #include "proxy/rollout/rollout.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/backoff.h"
 #include "proxy/generator/input_note.h"
+#include "proxy/generator/shared_certificates.h"
 #include "proxy/rollout/away_domains.h"
+#include "proxy/rollout/busy_certificates.h"
 #include "proxy/rollout/old_workers.h"
 #include "proxy/rollout/phase.h"
 #include "text/text_format.h"
@@ -82,6 +85,7 @@ struct Rollout::State {
     void begin_if_due(Instant now);
     void begin(Instant now, Instant begun_at);
     void begin_table(Instant now, Instant begun_at, std::shared_ptr<const service::RoutingTable>);
+    [[nodiscard]] Result<Rendered> render_attempt();
     void roll_out(Instant now, Rendered rendered);
     void start(Instant now, PhasePointer next);
     void follow(Instant now, Next next);
@@ -101,6 +105,8 @@ struct Rollout::State {
     bool is_urgent = false;
     bool has_replaced = false;  ///< An attempt was dropped for a newer table since the last end.
     AwayDomains away{};
+    const TrafficCounts* traffic = nullptr;
+    std::set<std::string> served_busy{};  ///< The busy certificates of the last table served.
     std::vector<service::Domain> foreign{};
     std::uint32_t request_capacity = context.config.options.request_capacity;
     CaDirectory ca_directory{};
@@ -199,12 +205,28 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
     if (source.table == table) options.container_endpoints = container_endpoints;
     away.update(begun_at, context.served.source.routes, source.routes, options);
-    Result<Rendered> rendered = source.render(context.generator, context.config);
+    Result<Rendered> rendered = render_attempt();
     if (rendered) return roll_out(now, *std::move(rendered));
     const std::string& reason = rendered.error().message;
     // As with a text that the check refuses, one application may be at fault and the others not.
     if (source.routes.size() > 1) return follow(now, Refused{reason, reason});
     end(now, {Verdict::Rejected, reason});
+}
+
+/// Traffic alone must not cause a reload, so the busy certificates are chosen again only if the
+/// text with the previous choice differs from the target.
+Result<Rendered> Rollout::State::render_attempt() {
+    const Source& source = context.attempt->source;
+    RenderOptions& options = context.config.options;
+    options.busy_certificates = served_busy;
+    Result<Rendered> rendered = source.render(context.generator, context.config);
+    if (!rendered || traffic == nullptr || !context.generator.reads_encrypted_copies)
+        return rendered;
+    auto busy = choose_busy_certificates(source.routes, options, *traffic);
+    if (busy == served_busy || context.files.target == text_fingerprint(rendered->text))
+        return rendered;
+    options.busy_certificates = std::move(busy);
+    return source.render(context.generator, context.config);
 }
 
 void Rollout::State::roll_out(Instant now, Rendered rendered) {
@@ -289,6 +311,9 @@ void Rollout::State::end(Instant now, const Ended& ended) {
         ended.verdict, begun_revision, attempt.generation, detail,
         is_activated ? describe_change(context.served.source, attempt) : "", ended.refusal,
         /*goes_on=*/false, cause});
+    std::set<std::string>& busy = context.config.options.busy_certificates;
+    if (is_served && !attempt.is_pin()) served_busy = busy;
+    busy = served_busy;
     if (is_served) {
         context.served.is_pin = attempt.is_pin();
         if (!attempt.is_pin()) context.served.source = std::move(attempt.source);
@@ -317,6 +342,8 @@ Rollout::Rollout(const Generator& generator, RolloutConfig config,
     if (!target_text) return;
     Context& context = state_->context;
     context.files.target = text_fingerprint(*target_text);
+    state_->served_busy = busy_certificates_in(*target_text);
+    context.config.options.busy_certificates = state_->served_busy;
     if (context.config.reload_command.empty()) return;
     if (last_good_text == target_text) {
         context.files.last_good = context.files.target;
@@ -352,6 +379,10 @@ void Rollout::set_ca_directory(CaDirectory directory) {
 
 void Rollout::set_container_endpoints(std::vector<Endpoint> endpoints) {
     state_->container_endpoints = std::move(endpoints);
+}
+
+void Rollout::set_traffic(const TrafficCounts* traffic) {
+    state_->traffic = traffic;
 }
 
 void Rollout::handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates) {

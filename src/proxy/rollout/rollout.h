@@ -152,6 +152,9 @@ class Rollout {
     void set_ca_directory(CaDirectory directory);
     /// Sets RenderOptions::container_endpoints for the next table.
     void set_container_endpoints(std::vector<Endpoint> endpoints);
+    /// Chooses RenderOptions::busy_certificates by these counts, whenever a text changes for
+    /// another reason. They must outlive their use here. Null leaves the choice as it is.
+    void set_traffic(const TrafficCounts* traffic);
     /// Renders the same table with these certificates from now on.
     void handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates);
     /// Takes the outcome of the action in flight. A command's output is the value, or is in the
