@@ -16,6 +16,7 @@
 #include "proxy/generator/generator.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/names.h"
+#include "proxy/generator/shared_certificates.h"
 #include "proxy/generator/verify.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
@@ -317,6 +318,7 @@ std::string nginx_input_note(std::string_view text) {
     }
     options.error_page = read_operators_page(text);
     options.certificates = certificates_in(text);
+    options.busy_certificates = busy_certificates_in(text);
     return input_note(table, options);
 }
 
