@@ -94,6 +94,8 @@ class Guards(unittest.TestCase):
         self.hosts = [Host(cluster, f"h{number}", port) for number in range(3)]
         self.marks = 0
         self.asked = self.reached = self.stopped = 0
+        if IS_MANY:  # Counted traffic would take the tests' certificate out of the shared server.
+            cluster.balancer.config["load-balancer-config"]["traffic-metrics"] = False
         cluster.start_balancer()
         for host in self.hosts:
             self.addCleanup(host.node.kill)

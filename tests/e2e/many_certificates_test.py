@@ -4,6 +4,7 @@ helper, and workers of www-data, which read a site's encrypted certificate at ea
 import base64
 import os
 import pathlib
+import re
 import shutil
 import socket
 import ssl
@@ -16,7 +17,7 @@ from harness.client import Client
 from harness.cluster import Cluster
 from harness.echo import Echo
 from harness.load import Load
-from harness.many import MAP, cause_search
+from harness.many import MAP, cause_search, is_read_at_handshake
 from harness.node import application, scrimplb
 from harness.packaged import WORKERS, with_packaged_workers
 from harness.process import try_run
@@ -24,16 +25,20 @@ from harness.wait import wait_until
 
 SITES = [f"d{number}.many.example" for number in range(34)]
 SERVER_BUDGET = 10
+BUSY_REQUESTS_MIN = 100
 NEW_P384 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:secp384r1"]
 """A certificate with such a key has a server of its own."""
 
 
-class ManyCertificates(HelperCase):
+class CertificatesCase(HelperCase):
+    SETTINGS: dict[str, object] = {}
+
     def make_cluster(self) -> Cluster:
         cluster = with_packaged_workers(Cluster())
         self.folder = pathlib.Path(cluster.directory, "certificates")
         self.folder.mkdir(mode=0o700)
-        cluster.balancer = cluster.make_balancer(**{"certificate-directory": str(self.folder)})
+        cluster.balancer = cluster.make_balancer(
+            **{"certificate-directory": str(self.folder), **self.SETTINGS})
         return cluster
 
     def setUp(self) -> None:
@@ -70,6 +75,11 @@ class ManyCertificates(HelperCase):
         found = try_run("setpriv", f"--reuid={user}", "--regid=nogroup", "--clear-groups", "grep",
                         "-slzP", r"PRIVATE KEY-----\n[A-Za-z0-9+/]{64}|^[0-9a-f]{64}$", *files)
         return str(found.stdout).split()
+
+
+class ManyCertificates(CertificatesCase):
+    SETTINGS = {"traffic-metrics": False}
+    """Otherwise the tests' requests would take their sites out of the shared servers."""
 
     def test_sites_share_a_server_beyond_the_budget_and_lose_no_request(self) -> None:
         self.issue(SITES[0])
@@ -183,6 +193,53 @@ class ManyCertificates(HelperCase):
         status = scrimplb("status", "--config-file", self.balancer.config_path)
         self.assertIn("The proxy cannot read the certificates", " ".join(status.stdout.split()))
         self.assertIn("certificate-unusable", self.balancer.codes())
+
+
+class BusyCertificates(CertificatesCase):
+    def test_a_busy_certificate_gets_its_server_at_the_next_change_and_keeps_it(self) -> None:
+        nginx, sites = self.cluster.nginx, sorted(SITES[:SERVER_BUDGET + 2])
+        busy = sites[-1]
+        for domain in sites:
+            self.issue(domain)
+        daemon = self.start_unprivileged()
+        self.cluster.add_backend("quiet", domains=sites[:-1]).start()
+        self.cluster.add_backend("busy", application_name="busy", domains=[busy]).start()
+        wait_until(lambda: len(nginx.routes()) == 2, 30, "both are routed")
+        self.wait_shown()
+        self.cluster.wait_quiet()
+        self.assertTrue(is_read_at_handshake(nginx.text(), busy))
+        before, reloads = self.target(), nginx.reloads()
+
+        def command(*words: str) -> str:
+            done = scrimplb(*words, "--config-file", self.balancer.config_path)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return str(done.stdout)
+
+        def generation() -> str:
+            return str(re.findall(r"# Generation (\w+)", nginx.text())[0])
+
+        client = Client(self.authority.path)
+        for _ in range(2 * BUSY_REQUESTS_MIN):
+            self.assertEqual(client.get(busy, nginx.https_port).backend, "busy")
+        command("reload")
+        self.cluster.wait_quiet()
+        self.assertEqual((self.target(), nginx.reloads()), (before, reloads))
+        self.assertEqual(command("config", "diff", generation()), "")
+
+        self.issue(sites[0])
+        self.wait_shown()
+        self.cluster.wait_quiet()
+        self.assertFalse(is_read_at_handshake(nginx.text(), busy))
+        self.assertEqual(self.target().count(b"\nserver {"), before.count(b"\nserver {"))
+
+        before, reloads = self.target(), nginx.reloads()
+        daemon.stop()
+        self.start_unprivileged()
+        wait_until(self.balancer.is_rolled_out, 30, "the node has rendered its table")
+        self.cluster.wait_quiet()
+        self.assertEqual((self.target(), nginx.reloads()), (before, reloads))
+        self.assertEqual(command("config", "diff", generation()), "")
+        self.assertEqual(client.get(busy, nginx.https_port).backend, "busy")
 
 
 if __name__ == "__main__":
