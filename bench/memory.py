@@ -15,13 +15,13 @@ import sys
 import time
 from collections.abc import Callable
 
-from rivals import origin, report, usage
-from rivals.certificates import Authority
-from rivals.machines import Images, Network, build_packages
-from rivals.measurements import wait_until_quiet
-from rivals.products import ScrimpLb
-from rivals.results import OURS
-from rivals.sites import LOGIN, Site, numbered_site
+from rivals import origin, report, usage  # type: ignore
+from rivals.certificates import Authority  # type: ignore
+from rivals.machines import Images, Network, build_packages  # type: ignore
+from rivals.measurements import wait_until_quiet  # type: ignore
+from rivals.products import ScrimpLb  # type: ignore
+from rivals.results import OURS  # type: ignore
+from rivals.sites import LOGIN, Site, numbered_site  # type: ignore
 
 # Importing `rivals` has made the harness importable.
 from harness.node import SCRIMPLB  # type: ignore
@@ -45,6 +45,10 @@ def allow_list(number: int) -> Options:
     return {"allow": ["127.0.0.1", f"10.{number // 256}.{number % 256}.0/24"]}
 
 
+def guarded_path(path: str, number: int, user: str = "admin") -> Options:
+    return {"path": path, **password(number, user)}
+
+
 KINDS: dict[str, Callable[[int], Options]] = {
     "none": lambda _: {},
     "allow": allow_list,
@@ -60,9 +64,9 @@ KINDS: dict[str, Callable[[int], Options]] = {
     "sticky-cookie": lambda _: {"sticky-cookie": "backend"},
     "cache": lambda _: {"cache": True},
     "folder": lambda number: {"application-port": None, "folder": f"{FOLDER}/{number}"},
-    "guarded-path": lambda number: {"path-options": [{"path": "/admin", **password(number)}]},
+    "guarded-path": lambda number: {"path-options": [guarded_path("/admin", number)]},
     "allow-and-two-guarded-paths": lambda number: {**allow_list(number), "path-options": [
-        {"path": "/admin", **password(number)}, {"path": "/metrics", **password(number, "ops")}]},
+        guarded_path("/admin", number), guarded_path("/metrics", number, "ops")]},
 }
 """Each function returns the options of the site with that number."""
 

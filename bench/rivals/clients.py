@@ -8,7 +8,7 @@ import resource
 import socket
 import ssl
 import subprocess
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from harness.process import run  # type: ignore
 
@@ -85,8 +85,9 @@ def upload_through_relay(domain: str, file: pathlib.Path, trusted: pathlib.Path)
 class TlsClient:
     """Opens connections to one site. To stay cheap, it does not verify the certificate."""
 
-    def __init__(self, domain: str) -> None:
+    def __init__(self, domain: str, headers: Sequence[str] = ()) -> None:
         self._domain = domain
+        self._headers = [*browser_headers(), *headers]
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self._context.check_hostname, self._context.verify_mode = False, ssl.CERT_NONE
         self._session: ssl.SSLSession | None = None
@@ -126,7 +127,7 @@ class TlsClient:
             raw.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             secure = on_failure.enter_context(
                 self._context.wrap_socket(raw, server_hostname=self._domain, session=session))
-            lines = ["GET / HTTP/1.1", f"Host: {self._domain}", *browser_headers(), headers, "", ""]
+            lines = ["GET / HTTP/1.1", f"Host: {self._domain}", *self._headers, headers, "", ""]
             secure.sendall("\r\n".join(lines).encode())
             if not (response := secure.recv(4096)).startswith(b"HTTP/1.1 %d " % status):
                 raise OSError(f"Expected status {status}, but received {response[:40]!r}")

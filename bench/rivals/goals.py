@@ -44,6 +44,9 @@ class Goal:
 
 GOALS = [
     Goal(Row.FULL_HANDSHAKE_CPU, 10, "≤", 1, TRAEFIK),
+    Goal(Row.ZIPF_HANDSHAKE_CPU, 20, "≤", 1, TRAEFIK),
+    Goal(Row.BASIC_AUTH_CPU, 10, "≤", 0.5, TRAEFIK),
+    Goal(Row.BASIC_AUTH_TIME, 10, "≤", 1, TRAEFIK),
     Goal(Row.PRIVATE_MEMORY, 10, "≤", 0.8, CADDY),
     Goal(Row.HTTP2_RATE, 10, "≥", 2, TRAEFIK),
     Goal(Row.SET_CPU, 1000, "≤", 3, base_sites=10),

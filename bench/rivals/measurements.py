@@ -6,6 +6,7 @@ import functools
 import itertools
 import os
 import pathlib
+import random
 import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
@@ -15,7 +16,8 @@ from harness.wait import wait_until  # type: ignore
 from . import clients, origin, usage
 from .products import AUTHORIZATION, Product, ScrimpLb
 from .results import Results, Row
-from .sites import APPLICATION, COMPRESSED, DOMAINS_MAX, MIXED, PROTECTED, SHOP, Site, numbered_site
+from .sites import (APPLICATION, COMPRESSED, DOMAINS_MAX, MIXED, PROTECTED, SHOP, STAGING, Site,
+                    numbered_site)
 
 QUIET_SECONDS, QUIET_SHARE = 0.25, 0.1
 """A product is quiet when it uses less than this share of a core for this long."""
@@ -35,10 +37,12 @@ class Effort:
     rounds: int = 3
     load_seconds: float = 2
     handshakes: int = 100
+    zipf_handshakes: int = 400
+    earlier_requests: int = 100_000
+    """At h2load's rate the node counts one request in a hundred, so a ranking needs this many."""
     pages: int = 200
     idle_seconds: float = 180
     """Some checks run once a minute, so a shorter time would miss or overstate them."""
-    """A multiple of the interval of the default health check."""
     pause_seconds: float = 3
     """The least time between two changes. Traefik throttles changes for 2 s, and ours for 1 s."""
 
@@ -48,7 +52,8 @@ class Effort:
         return 2 * self.rounds - 1
 
 
-QUICK = Effort(rounds=1, load_seconds=0.3, handshakes=10, pages=20, idle_seconds=1)
+QUICK = Effort(rounds=1, load_seconds=0.3, handshakes=10, zipf_handshakes=40,
+               earlier_requests=1000, pages=20, idle_seconds=1)
 
 
 def cpu_clock(product: Product) -> Callable[[], float]:
@@ -148,6 +153,40 @@ def measure_handshakes(run: Comparison) -> None:
             run.record(row, product, (clock() - before) / run.effort.handshakes * 1000)
 
 
+def zipf_counts(sites: list[Site], total: int) -> dict[Site, int]:
+    """The n-th busiest site has 1/n of the busiest site's count. The sites without options are the
+    busiest, in reverse alphabetical order. Sites whose count would be zero are left out."""
+    harmonic = sum(1 / rank for rank in range(1, len(sites) + 1))
+    counts = {site: round(total / harmonic / rank) for rank, site in enumerate(reversed(sites), 1)}
+    return {site: count for site, count in counts.items() if count}
+
+
+def credentials(site: Site) -> list[str]:
+    return [f"Authorization: {AUTHORIZATION}"] if site.basic_auth else []
+
+
+def measure_zipf_handshakes(run: Comparison) -> None:
+    """Scrimp LB chooses its busy certificates at a reload, so it first receives such traffic and a
+    change to one site. Each measured connection carries one request."""
+    for _, version in run.turns(run.ours, rounds=1):
+        for site, count in zipf_counts(version.sites, run.effort.earlier_requests).items():
+            headers = [f"-H{header}" for header in credentials(site)]
+            clients.run_h2load(site.url(), [f"-n{count}", "-m8", *headers], cpu_clock(version))
+        version.shell(f"scrimplb set {STAGING.domain} body-limit 2m --timeout 2m")
+        wait_until_quiet(version)
+        wait_until(lambda: not version.old_workers(), 60, f"{version.name} has no old workers")
+    for _, product in run.turns(run.products):
+        counts = zipf_counts(product.sites, run.effort.zipf_handshakes)
+        visitors = [client for site, count in counts.items()
+                    for client in [clients.TlsClient(site.domain, credentials(site))] * count]
+        random.Random(0).shuffle(visitors)
+        clock = cpu_clock(product)
+        before = clock()
+        for client in visitors:
+            client.visit(resume=False)
+        run.record(Row.ZIPF_HANDSHAKE_CPU, product, (clock() - before) / len(visitors) * 1000)
+
+
 def measure_rest(run: Comparison) -> None:
     """Scrimp LB runs its default health checks. The rivals have none by default."""
     for product in run.products:
@@ -244,7 +283,8 @@ def measure_commands(run: Comparison) -> None:
     sites = list(itertools.islice(run.spare_sites, run.effort.rounds))
     for number, product in run.turns(run.ours, len(sites), run.effort.pause_seconds):
         site = sites[number]
-        measure_command(run, product, f"serve {site.domain} {site.port}",
+        # The guarded sites have the same application, so `serve` asks for this confirmation.
+        measure_command(run, product, f"serve {site.domain} {site.port} --drop-guards",
                         Row.SERVE_CPU, Row.SERVE_TOTAL_CPU)
         measure_command(run, product, f"set {site.domain} body-limit 2m",
                         Row.SET_CPU, Row.SET_TOTAL_CPU)
@@ -267,6 +307,7 @@ class Part:
 
 
 PARTS = {
+    "zipf": Part(measure_zipf_handshakes, (20,)),
     "load": Part(measure_load, (10, 20, 200, 1000)),
     "handshakes": Part(measure_handshakes, (10, 20, 200, 1000)),
     "rest": Part(measure_rest, (1000,)),
@@ -278,4 +319,5 @@ PARTS = {
     "new-site": Part(measure_new_site, (20, 200, 1000), lambda effort: effort.changes),
     "commands": Part(measure_commands, (10, 1000), lambda effort: effort.rounds),
 }
-"""In the order of a run. The parts that measure memory come before those that would inflate it."""
+"""In the order of a run. The parts that measure memory come before those that would inflate it.
+"zipf" is first, so that only its traffic decides the busy certificates, and their memory counts."""

@@ -23,6 +23,7 @@ class Row(enum.Enum):
     RELOADED_MEMORY = "nginx with the old workers of four reloads: all memory, MB"
     FULL_HANDSHAKE_CPU = "new TLS connection: CPU time, ms"
     RESUMED_HANDSHAKE_CPU = "resumed TLS connection: CPU time, ms"
+    ZIPF_HANDSHAKE_CPU = "new TLS connection, mean of all sites by Zipf's law: CPU time, ms"
     NEW_SITE = "a new site until its first response, ms"
     GZIP_SIZE = "100 kB page, gzip: kB sent"
     GZIP_CPU = "100 kB page, gzip: CPU time, ms"

@@ -28,10 +28,11 @@ PROTECTED = Site("protected.example.com", basic_auth=True)
 APPLICATION = Site("application.example.com", port=origin.APPLICATION_PORT)
 SHOP = Site("shop.example.com", guarded_path="/admin")
 LOGIN = Site("login.example.com")
+STAGING = Site("staging.example.com", response_header=("X-Robots-Tag", "noindex"))
 MIXED = [COMPRESSED, PROTECTED, APPLICATION, SHOP, LOGIN,
          Site("wiki.example.com", forward_auth=True),
          Site("files.example.com", folder="/srv/files"),
-         Site("staging.example.com", response_header=("X-Robots-Tag", "noindex"))]
+         STAGING]
 SITES_MIN, SITES_MAX = len(MIXED) + 1, 1000
 """The maximum is the number of certificates that a balancer accepts."""
 DOMAINS_MAX = SITES_MAX - 1
