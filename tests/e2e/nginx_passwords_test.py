@@ -92,7 +92,7 @@ class Remembering(PasswordCase):
                          [200, *[401] * 7, 200])
         self.assertEqual(os.listdir(folder), [])
         self.reload_with(self.lb.proxy.target, "server 127.83.67.83:80", "server 127.83.67.83:9")
-        self.assertEqual(self.statuses("ann:wrong", ""), [503, 503])
+        self.assertEqual(self.statuses("ann:new", "ann:0", ""), [503] * 3)
 
     def test_sites_in_one_server_block_keep_their_own_guards(self):
         for domain, name, client in ((WEB, "ann", OWNER), (OTHER, "bob", GUESSER)):

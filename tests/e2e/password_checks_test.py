@@ -66,7 +66,9 @@ class PasswordCase(Bypasses):
 
     def serve_costly_site(self):
         self.serve(self.lb, WEB, "--basic-auth", f"ann:{COSTLY}")
-        wait_until(lambda: len(self.lb.proxy.workers()) == 1, PATIENCE, "old workers have ended")
+        wait_until(lambda: sum("cache" not in read(f"/proc/{pid}/cmdline")
+                               for pid in self.lb.proxy.workers()) == 1,
+                   PATIENCE, "old workers have ended")
         before = self.cpu_time()
         self.assertEqual(self.get("ann:first", "203.0.113.1").status, 401)
         self.hash_time = self.cpu_time() - before
@@ -174,9 +176,10 @@ class Guessing(PasswordCase):
         for _ in range(5):
             with self.assert_hashes(0, 3):
                 self.assertEqual(self.get("", domain=OTHER).status, 200)
-        with self.assert_hashes(0.3, 5):
+        # nginx checks the first eight guesses of a network in the order of their arrival.
+        with self.assert_hashes(0.3, 14 if ENGINE == "nginx" else 5):
             self.assertEqual(self.get("ann:secret").status, 200)
-        self.assertLess(len(self.collect(guesses, responses)), 30)
+        self.assertLess(self.collect(guesses, responses).count(401), 30)
 
     def test_a_guess_is_not_compared_with_the_remembered_password_of_another_client(self):
         self.serve_costly_site()

@@ -52,10 +52,15 @@ map $remote_user $scrimp_guesser {
     default $scrimp_limit_key$http_scrimp_passwords;
     '' '';
 }
+# One guesser can have all subnets of an IPv6 /48.
+map $scrimp_anonymous$binary_remote_addr $scrimp_guessing_network {
+    "~(?s)^([^\x00].{5}).{10}\z" $1$http_scrimp_passwords;
+}
 map $http_scrimp_passwords $scrimp_password_file {
     "~-([0-9a-f]+)$" $1;
 }
 limit_req_zone $scrimp_guesser zone=scrimp_first_guesses:1m rate=1r/m;
+limit_req_zone $scrimp_guessing_network zone=scrimp_network_guesses:1m rate=2r/m;
 limit_req_zone $scrimp_guesser zone=scrimp_further_guesses:1m rate=2r/s;)nginx";
 
 /// 512 kB is the smallest zone with pages of 64 kB.
@@ -85,7 +90,8 @@ void write_hashing(Text& text, const RenderOptions& options, const std::set<int>
 }
 
 /// Writes the settings that both the subrequest and the internal server need to forward a check.
-void write_check_forwarding(Text& text, std::string_view file_id, std::string_view realm) {
+void write_check_forwarding(Text& text, std::string_view file_id, std::string_view realm,
+                            std::string_view credentials = "$http_authorization") {
     text.line("proxy_pass http://scrimp-passwords;");
     text.line("proxy_method HEAD;");  // nginx closes the connection after a response with a body.
     text.line("proxy_http_version 1.1;");
@@ -94,7 +100,7 @@ void write_check_forwarding(Text& text, std::string_view file_id, std::string_vi
     text.line("proxy_set_header Host _passwords;");
     text.line("proxy_set_header Connection '';");
     text.line("proxy_set_header Content-Length '';");
-    text.line("proxy_set_header Authorization $http_authorization;");
+    text.line(fmt::format("proxy_set_header Authorization {};", credentials));
     text.line("proxy_set_header X-Real-IP $remote_addr;");
     text.line(fmt::format("proxy_set_header Scrimp-Passwords {};", file_id));
     text.line(fmt::format("proxy_set_header Scrimp-Realm {};", realm));
@@ -112,6 +118,7 @@ void write_stages(Text& text, const RenderOptions& options, const std::set<int>&
     };
     text.open("location /");
     text.line("limit_req zone=scrimp_first_guesses burst=3 nodelay;");
+    text.line("limit_req zone=scrimp_network_guesses burst=7 nodelay;");
     text.line("error_page 429 = @scrimp_slow_lane;");
     write_hashing(text, options, costs);
     text.close();
@@ -153,9 +160,10 @@ void write_password_server(Text& text, const RenderOptions& options,
         if (!credentials.empty()) costs.insert(slowest_hash_cost(credentials));
     }
     if (costs.empty()) return;
-    text.line("# Right passwords are remembered in this zone. Its folder stays empty.");
+    text.line(
+        "# The results of password checks are remembered in this zone. Its folder stays empty.");
     text.line(fmt::format(
-        "proxy_cache_path {} keys_zone=scrimp_passwords:512k inactive=1d use_temp_path=off;",
+        "proxy_cache_path {} keys_zone=scrimp_passwords:1m inactive=1d use_temp_path=off;",
         nginx_quoted(nginx_cache_files(options).directory + "-passwords")));
     text.open("upstream scrimp-passwords");
     // Each entry allows a try. A worker that is shutting down may close a new connection.
@@ -214,7 +222,7 @@ void write_password_locations(Text& text, bool has_exemptions) {
     write_check_forwarding(text, "$scrimp_passwords", "$scrimp_realm");
     text.line("proxy_cache scrimp_passwords;");
     text.line("proxy_cache_key \"$scrimp_passwords $http_authorization\\n$scrimp_limit_key\";");
-    text.line("proxy_cache_valid 418 1d;");
+    text.line("proxy_cache_valid 401 418 1d;");
     // Requests with the same password wait for the first one's result.
     text.line("proxy_cache_lock on;");
     text.line("proxy_cache_lock_timeout 60s;");
@@ -226,10 +234,17 @@ void write_password_locations(Text& text, bool has_exemptions) {
     text.line("proxy_ignore_headers X-Accel-Expires Expires Cache-Control Set-Cookie Vary;");
     text.line("proxy_intercept_errors on;");
     text.line("error_page 418 = $scrimp_then;");
+    text.line("error_page 401 = @scrimp_challenge;");
     text.line("error_page 429 = @scrimp_guessing;");
     text.close();
     text.open("location @scrimp_allowed");
     text.line("return 204;");
+    text.close();
+    // A remembered status has no headers, so a check without a password fetches WWW-Authenticate.
+    text.open("location @scrimp_challenge");
+    write_check_forwarding(text, "''", "$scrimp_realm", "''");
+    text.line("proxy_cache off;");
+    text.line("proxy_intercept_errors off;");
     text.close();
     // The subrequest comes here first, and then the visitor's request.
     text.open("location @scrimp_guessing");

@@ -1,4 +1,4 @@
-// Basic auth that hashes a right password once a day for each client, and limits guesses.
+// Basic auth that hashes a password once a day for each client, and limits guesses.
 //
 // `auth_basic` would hash the password for every request, which blocks the worker. So a subrequest
 // asks an internal server on a loopback address, which has `auth_basic` and reports success as
