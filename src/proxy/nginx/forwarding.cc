@@ -17,10 +17,11 @@
 namespace scrimp::proxy {
 namespace {
 
-/// Answers of up to 32 kB of headers fit in. The buffers are for answers that ask to be buffered,
-/// and nginx refuses sizes that do not match.
-constexpr std::array<std::string_view, 4> buffer_sizes = {
-    "buffer_size 64k", "buffers 8 32k", "busy_buffers_size 64k", "temp_file_write_size 64k"};
+/// The first buffer has room for 32 kB of response headers. The others are for responses that ask to
+/// be buffered, which are never written to the disk. nginx rejects sizes that do not match.
+constexpr std::array<std::string_view, 5> buffer_sizes = {
+    "buffer_size 64k", "buffers 4 32k", "busy_buffers_size 64k", "temp_file_write_size 64k",
+    "max_temp_file_size 0"};
 
 void write_gzip(Text& text, const RenderOptions& options) {
     text.line("gzip on;");
@@ -125,6 +126,7 @@ void write_server_defaults(Text& text, const RenderOptions& options) {
     if (!nginx_http(options).limits_connections) text.line("limit_conn_status 503;");
     // nginx's own limit is 1 MB.
     if (!nginx_http(options).limits_bodies) text.line("client_max_body_size 0;");
+    text.line(fmt::format("client_body_buffer_size {};", nginx_body_buffer_bytes));
     text.line(fmt::format("client_body_timeout {};", nginx_time(long_pause)));
     text.line(fmt::format("send_timeout {};", nginx_time(long_pause)));
     if (nginx_version(options) >= nginx_with_early_hints) text.line("early_hints 1;");

@@ -46,10 +46,11 @@ void write_traffic_map(Text& text) {
     rule("An upgrade, except to h2c, whose requests would bypass this configuration.",
          R"(~*^(?!.*h2c)(?<scrimp_upgrade>.+)\n(?<scrimp_connection>.+))", nginx_long_lived);
     rule("A browser's EventSource.", R"(~ GET\ntext/event-stream\z)", nginx_long_lived);
+    static_assert(nginx_body_buffer_bytes >= 60'000);
+    rule("A body of 60,000 bytes or more, or of unknown length.",
+         R"re(~^.*+\n.*+\n(?:[0-9]{6}|[6-9][0-9]{4}| [^ ]|  HTTP/[23][.]0 P))re", nginx_uploads);
     rule("Any other request that accepts an event stream.", R"(~*^(?:.*+\n){3}.*text/event-stream)",
          nginx_streams);
-    rule("A body of a million bytes or more, or of unknown length.",
-         R"re(~^.*+\n.*+\n(?:[0-9]{7}| [^ ]|  HTTP/[23][.]0 P))re", nginx_uploads);
     rule("A method that nginx would repeat after status 500, although that is not safe.",
          fmt::format(R"(~^.*+\n.*+\n.* (?!(?:POST|PATCH|{})\n)[^ \n]++\n)",
                      fmt::join(repeatable_methods, "|")),

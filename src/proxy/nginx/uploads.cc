@@ -8,6 +8,7 @@
 #include "proxy/generator/hold.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/request_maps.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -15,7 +16,6 @@ namespace {
 
 /// For all sites and workers together: 32 MB, which a machine with 512 MB can spare.
 constexpr std::size_t large_upload_buffers_max = 32;
-constexpr std::size_t default_upload_buffer_bytes = std::size_t{64} << 10;
 
 }  // namespace
 
@@ -51,7 +51,7 @@ void write_large_upload_buffer(Text& text, const RenderOptions& options,
 
 void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit) {
     const std::size_t bytes = large_upload_buffers_max * http2_window_bytes / concurrency_limit;
-    if (bytes <= default_upload_buffer_bytes) return;
+    if (bytes <= nginx_body_buffer_bytes) return;
     text.line(fmt::format("client_body_buffer_size {};", std::min(bytes, http2_window_bytes)));
 }
 
