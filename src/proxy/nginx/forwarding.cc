@@ -43,16 +43,26 @@ void write_gzip(Text& text, const RenderOptions& options) {
     text.line(fmt::format("gzip_types{};", types));
 }
 
+/// A condition for `if`, and its variable, which the map of $scrimp_pass examines.
+struct PassChoice {
+    std::string_view condition;
+    std::string_view variable;
+};
+constexpr PassChoice is_retry{"$upstream_addr", "$upstream_addr"};
+/// In nginx_other_uploads, this holds for an upload that no limit has counted.
+constexpr PassChoice is_uncounted_upload{"$limit_conn_status = REJECTED", "$limit_conn_status"};
+
 /// Passes requests to `first`, or to `second` if the condition holds.
-void write_pass_to_either(Text& text, std::string_view first, std::string_view condition,
+void write_pass_to_either(Text& text, std::string_view first, const PassChoice& choice,
                           std::string_view second, std::string_view uri) {
     if (first.starts_with("http://") && first.find('$') == std::string_view::npos && uri.empty()) {
         text.line(fmt::format("proxy_pass {};", first));
-        return write_line_if(text, condition, fmt::format("proxy_pass {};", second));
+        return write_line_if(text, choice.condition, fmt::format("proxy_pass {};", second));
     }
     // nginx creates a TLS context for each proxy_pass that has https or a variable.
-    text.line(fmt::format("set $scrimp_pass {};", first));
-    write_line_if(text, condition, fmt::format("set $scrimp_pass {};", second));
+    text.line(fmt::format("set $scrimp_first {};", first));
+    text.line(fmt::format("set $scrimp_second {};", second));
+    text.line(fmt::format("set $scrimp_choice {};", choice.variable));
     text.line(fmt::format("proxy_pass $scrimp_pass{};", uri));
 }
 
@@ -61,12 +71,12 @@ void write_target(Text& text, Traffic traffic, const PassTargets& targets) {
                                   ? nginx_long_lived_target(targets.first)
                                   : std::string(targets.first);
     if (traffic == Traffic::OtherUploads) {
-        write_pass_to_either(text, first, nginx_uncounted_upload, nginx_retry_target(first),
+        write_pass_to_either(text, first, is_uncounted_upload, nginx_retry_target(first),
                              targets.uri);
     } else if (may_be_silent(traffic) || traffic == Traffic::Preflights ||
                (traffic == Traffic::Uploads && targets.buffers_uploads)) {
         // These locations also receive their own retries.
-        write_pass_to_either(text, first, "$upstream_addr", targets.retry, targets.uri);
+        write_pass_to_either(text, first, is_retry, targets.retry, targets.uri);
     } else {
         text.line(fmt::format("proxy_pass {}{};",
                               traffic == Traffic::Retries ? targets.retry : first, targets.uri));

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -59,12 +60,25 @@ void write_traffic_map(Text& text) {
     text.close();
 }
 
+void write_pass_map(Text& text) {
+    for (const char* name : {"scrimp_first", "scrimp_second", "scrimp_choice"})
+        write_nginx_variable(text, name, "");
+    text.line("# The second upstream receives retries, and uploads that no limit has counted.");
+    text.open("map $scrimp_choice $scrimp_pass");
+    text.line("volatile;");
+    text.line("'' $scrimp_first;");
+    text.line("PASSED $scrimp_first;");
+    text.line("default $scrimp_second;");
+    text.close();
+}
+
 }  // namespace
 
 void write_request_maps(Text& text) {
     write_port_maps(text);
     write_destination_map(text);
     write_traffic_map(text);
+    write_pass_map(text);
 }
 
 }  // namespace scrimp::proxy

@@ -20,8 +20,8 @@ inline constexpr std::string_view nginx_uploads = "@scrimp_uploads";
 /// affect it. nginx allocates only the body's length.
 inline constexpr std::size_t nginx_body_buffer_bytes = std::size_t{64} << 10;
 
-/// Defines $scrimp_port, $scrimp_port_number, $scrimp_destination and $scrimp_traffic. For a
-/// protocol upgrade, reading $scrimp_traffic also sets $scrimp_upgrade and $scrimp_connection.
+/// Defines $scrimp_port, $scrimp_port_number, $scrimp_destination, $scrimp_traffic and $scrimp_pass.
+/// For a protocol upgrade, reading $scrimp_traffic also sets $scrimp_upgrade and $scrimp_connection.
 void write_request_maps(Text& text);
 
 }  // namespace scrimp::proxy

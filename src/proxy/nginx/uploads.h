@@ -38,7 +38,4 @@ void write_large_upload_buffer(Text& text, const RenderOptions& options, std::st
 /// the number of buffers, so the site's uploads divide a fixed amount of memory.
 void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit);
 
-/// In nginx_other_uploads, this condition holds for an upload that no limit has counted.
-inline constexpr std::string_view nginx_uncounted_upload = "$limit_conn_status = REJECTED";
-
 }  // namespace scrimp::proxy
