@@ -136,8 +136,8 @@ inline constexpr ProblemKind connection_limit_reached{
 inline constexpr ProblemKind site_overloaded{
     "site-overloaded", ProblemSeverity::Error, "A site has too many concurrent requests",
     "The proxy rejects further requests for this site, so that the other sites keep working. "
-    "Restart the application if it hangs. Otherwise, raise the site's `concurrency-limit` or "
-    "`worker_connections`, as the message describes."};
+    "Restart the application if it hangs. Otherwise, raise the site's `concurrency-limit`, "
+    "`worker_connections` or the memory, as the message describes."};
 
 inline constexpr ProblemKind alerts_undelivered{
     "alerts-undelivered", ProblemSeverity::Warning, "Alerts cannot be delivered",

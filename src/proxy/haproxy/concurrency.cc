@@ -11,9 +11,8 @@ namespace {
 
 constexpr std::string_view request_table = "scrimp:requests";
 
-/// Without a global `maxconn`, memory runs out before connections do. A waiting request keeps two
-/// buffers of 16 kB and a TLS session, so this many fit on a machine with 512 MB.
-constexpr std::uint32_t ordinary_requests_without_maxconn = 2000;
+/// This many fit on a machine with 512 MB.
+constexpr std::uint32_t ordinary_requests_without_capacity = 2000;
 
 /// `condition` selects the requests that are counted.
 void write_counter(Text& text, const service::Application& application, std::uint32_t limit,
@@ -46,9 +45,9 @@ void write_haproxy_request_table(Text& text) {
 
 void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
     const service::Application& application = backend.route.application;
-    const bool has_maxconn = backend.request_capacity != 0;
+    const bool has_capacity = backend.request_capacity != 0;
     // HAProxy does not close idle connections to make room for new ones.
-    if (has_maxconn && has_requests(application)) {
+    if (has_capacity && has_requests(application)) {
         write_haproxy_rule(text,
                            "http-after-response set-header Connection close if { status 503 }");
     }
@@ -59,10 +58,10 @@ void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
         write_haproxy_rule(text, fmt::format("default-server maxconn {}", backend.server_limit));
         constexpr auto queue = static_cast<std::uint32_t>(service::queued_requests_max);
         return write_counter(text, application,
-                             *limit + (has_maxconn ? std::min(queue, share.ordinary / 2) : queue),
+                             *limit + (has_capacity ? std::min(queue, share.ordinary / 2) : queue),
                              "");
     }
-    if (has_maxconn) {
+    if (has_capacity) {
         const std::string_view rejection = has_requests(application)
                                                ? "http-request deny deny_status 503"
                                                : "tcp-request content reject";
@@ -70,9 +69,14 @@ void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
     }
     if (!has_requests(application) || is_grpc(application.protocol)) return;
     write_counter(text, application,
-                  has_maxconn ? share.ordinary : ordinary_requests_without_maxconn,
+                  has_capacity ? share.ordinary : ordinary_requests_without_capacity,
                   " unless { req.hdr(Upgrade) -m found } || "
                   "{ req.hdr(Accept) -i -m sub text/event-stream }");
+    if (!has_capacity || !backend.has_several_neighbours) return;
+    write_haproxy_rule(
+        text, fmt::format("http-request deny deny_status 503 if {{ sc2_conn_cur gt {0} }} "
+                          "{{ fc_http_major 1 }} || {{ sc2_conn_cur gt {0} }} !{{ path_reg '{1}' }}",
+                          share.dynamic, asset_path_pattern));
 }
 
 }  // namespace scrimp::proxy

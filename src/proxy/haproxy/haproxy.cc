@@ -39,6 +39,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "proxy/generator/concurrency.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/generator/login.h"
@@ -462,6 +463,7 @@ class HaproxyRenderer {
                     .login_socket = login_socket,
                     .hold_socket = options_.hold_socket,
                     .request_capacity = options_.request_capacity,
+                    .has_several_neighbours = has_several_neighbours(table_),
                     .server_limit = haproxy_server_limit(table_, route)});
     }
 

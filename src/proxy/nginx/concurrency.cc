@@ -35,6 +35,21 @@ void write_total_limit(Text& text, const RenderOptions& options, std::string_vie
                           site_share(options.request_capacity).total));
 }
 
+/// Writes the zone for SiteShare::dynamic. A request with an empty key is not counted.
+void write_dynamic_zone(Text& text, const service::RoutingTable& table) {
+    if (has_several_neighbours(table)) {
+        text.line("# Assets over HTTP/2 do not count towards a site's lowest limit.");
+        text.open("map $http2$uri $scrimp_dynamic");
+        text.line("volatile;");
+        text.line("default $scrimp_counted;");
+        text.line(fmt::format("\"~^h2.*{}\" '';", asset_path_pattern));
+        text.close();
+    } else {
+        write_nginx_variable(text, "scrimp_dynamic", "");
+    }
+    write_share_zone(text, "$scrimp_dynamic", "_dynamic");
+}
+
 std::string slot_counter(const service::Application& application) {
     return fmt::format("$scrimp_hour/$upstream_http_{}/{}", epoch_header,
                        concurrency_key(application));
@@ -69,6 +84,7 @@ void write_concurrency_zones(Text& text, const RenderOptions& options,
     write_nginx_variable(text, "scrimp_counted", "");
     write_share_zone(text, "$scrimp_counted", "");
     write_share_zone(text, "$scrimp_counted", "_ordinary");
+    write_dynamic_zone(text, table);
     if (nginx_http(options).limits_connections) write_total_limit(text, options);
     const auto has_limit = [](const service::Route& route) {
         return route.application.options->concurrency_limit.has_value();
@@ -123,8 +139,9 @@ void write_site_share(Text& text, const RenderOptions& options, bool is_long_liv
     if (nginx_http(options).limits_connections) return;
     write_total_limit(text, options);
     if (is_long_lived) return;
-    text.line(fmt::format("limit_conn {}_ordinary {};", nginx_share_zone,
-                          site_share(options.request_capacity).ordinary));
+    const SiteShare share = site_share(options.request_capacity);
+    text.line(fmt::format("limit_conn {}_ordinary {};", nginx_share_zone, share.ordinary));
+    text.line(fmt::format("limit_conn {}_dynamic {};", nginx_share_zone, share.dynamic));
 }
 
 void write_concurrency_limit(Text& text, std::uint32_t limit, int status) {

@@ -41,8 +41,12 @@ constexpr GroupFiles groups_1{"sys/fs/cgroup/memory", "memory.limit_in_bytes",
                               "memory.usage_in_bytes", "total_"};
 constexpr GroupFiles groups_2{"sys/fs/cgroup", "memory.max", "memory.current", ""};
 
+std::optional<std::uint64_t> limit_of_group(const fs::path& group, const GroupFiles& files) {
+    return number_in(group / files.limit);
+}
+
 std::optional<std::uint64_t> left_in_group(const fs::path& group, const GroupFiles& files) {
-    const auto limit = number_in(group / files.limit);
+    const auto limit = limit_of_group(group, files);
     auto used = number_in(group / files.usage);
     if (!limit || !used) return std::nullopt;
     for (const char* cache : {"active_file ", "inactive_file "}) {
@@ -52,17 +56,11 @@ std::optional<std::uint64_t> left_in_group(const fs::path& group, const GroupFil
     return *limit - std::min(*limit, *used);
 }
 
-}  // namespace
-
-std::optional<std::uint64_t> Memory::available() const {
-    return kilobytes_in(root_ / "proc/meminfo", "MemAvailable:");
-}
-
-std::optional<std::uint64_t> Memory::left_for(pid_t process) const {
-    std::optional<std::uint64_t> least = available();
-    if (!least) return std::nullopt;
-    *least += kilobytes_in(root_ / "proc/meminfo", "SwapFree:").value_or(0);
-    std::ifstream in(root_ / "proc" / std::to_string(process) / "cgroup");
+/// Returns `least`, or the lowest figure that `read` finds in a control group of the process.
+std::uint64_t least_in_groups(const fs::path& root, pid_t process, std::uint64_t least,
+                              std::optional<std::uint64_t> (*read)(const fs::path&,
+                                                                   const GroupFiles&)) {
+    std::ifstream in(root / "proc" / std::to_string(process) / "cgroup");
     for (std::string line; std::getline(in, line);) {
         // "4:memory:/a/b", or "0::/a/b" of version 2.
         std::string_view path = line;
@@ -71,12 +69,30 @@ std::optional<std::uint64_t> Memory::left_for(pid_t process) const {
         if (!controller.empty() && controller != "memory") continue;
         const GroupFiles& files = controller.empty() ? groups_2 : groups_1;
         for (fs::path group = fs::path(path).relative_path();; group = group.parent_path()) {
-            const auto left = left_in_group(root_ / files.tree / group, files);
-            least = std::min(*least, left.value_or(*least));
+            least = std::min(least, read(root / files.tree / group, files).value_or(least));
             if (group.empty()) break;
         }
     }
     return least;
+}
+
+}  // namespace
+
+std::optional<std::uint64_t> Memory::available() const {
+    return kilobytes_in(root_ / "proc/meminfo", "MemAvailable:");
+}
+
+std::optional<std::uint64_t> Memory::left_for(pid_t process) const {
+    const auto free = available();
+    if (!free) return std::nullopt;
+    const std::uint64_t swap = kilobytes_in(root_ / "proc/meminfo", "SwapFree:").value_or(0);
+    return least_in_groups(root_, process, *free + swap, left_in_group);
+}
+
+std::optional<std::uint64_t> Memory::limit_for(pid_t process) const {
+    const auto total = kilobytes_in(root_ / "proc/meminfo", "MemTotal:");
+    if (!total) return std::nullopt;
+    return least_in_groups(root_, process, *total, limit_of_group);
 }
 
 std::uint64_t Memory::used_by(pid_t process) const {

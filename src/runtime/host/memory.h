@@ -21,6 +21,8 @@ class Memory {
     /// What the process can still take: of the machine with its swap, and below the limits of its
     /// control groups.
     [[nodiscard]] std::optional<std::uint64_t> left_for(pid_t process) const;
+    /// The machine's memory without swap, or the lowest limit of the process's control groups.
+    [[nodiscard]] std::optional<std::uint64_t> limit_for(pid_t process) const;
     /// What the process has that no file backs, swapped or not. Every user may read this.
     [[nodiscard]] std::uint64_t used_by(pid_t process) const;
 

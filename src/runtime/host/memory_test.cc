@@ -40,6 +40,17 @@ TEST_F(MemoryFiles, leave_a_process_the_least_of_the_machine_and_its_groups) {
     EXPECT_EQ(memory_.left_for(7), 0U);
 }
 
+TEST_F(MemoryFiles, limit_a_process_to_the_least_of_the_machine_and_its_groups) {
+    EXPECT_EQ(memory_.limit_for(7), std::nullopt);
+    write("proc/meminfo", "MemTotal:  50 kB\nMemAvailable: 30 kB\nSwapFree: 10 kB\n");
+    write("proc/7/cgroup", "0::/slice/unit\n");
+    write("sys/fs/cgroup/slice/unit/memory.max", "max\n");
+    EXPECT_EQ(memory_.limit_for(7), 50U * 1024);
+    write("sys/fs/cgroup/slice/memory.max", "9000\n");
+    EXPECT_EQ(memory_.limit_for(7), 9000U);
+    EXPECT_EQ(memory_.limit_for(8), 50U * 1024);
+}
+
 TEST(Memory, reads_this_process) {
     EXPECT_GT(Memory().used_by(::getpid()), 0U);
     EXPECT_GT(Memory().left_for(::getpid()), 0U);

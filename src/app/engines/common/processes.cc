@@ -1,9 +1,11 @@
 #include "app/engines/common/processes.h"
 
+#include <algorithm>
 #include <fstream>
 #include <sstream>
 
 #include "base/ascii.h"
+#include "runtime/host/memory.h"
 #include "runtime/host/process_sockets.h"
 
 namespace scrimp::app {
@@ -92,6 +94,15 @@ std::vector<fs::path> find_local_processes(const std::string& program, NameMatch
     std::vector<fs::path> all = find_processes(program, match);
     std::erase_if(all, has_other_network);
     return all;
+}
+
+std::optional<std::uint64_t> proxy_memory_limit(const std::string& pid_file) {
+    // The node's own control group is no substitute, because its service has a lower limit.
+    constexpr pid_t init = 1;
+    pid_t process = 0;
+    std::ifstream(pid_file) >> process;
+    const runtime::Memory memory;
+    return std::min(memory.limit_for(process), memory.limit_for(init));
 }
 
 std::optional<runtime::User> worker_user(const std::string& program) {

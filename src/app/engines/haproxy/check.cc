@@ -10,6 +10,7 @@
 #include "base/lines.h"
 #include "base/replace.h"
 #include "base/result.h"
+#include "proxy/generator/concurrency.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/haproxy/backend.h"
 
@@ -114,6 +115,18 @@ std::uint32_t global_maxconn(std::string_view configuration) {
         if (is_global && keyword == "maxconn") words >> maxconn;
     }
     return maxconn;
+}
+
+std::uint32_t haproxy_capacity(std::uint32_t maxconn, std::optional<std::uint64_t> memory_bytes) {
+    // A waiting request keeps two buffers of 16 kB and a TLS session. This adds a margin.
+    constexpr std::uint64_t request_bytes = 112 << 10;
+    // This capacity gives the same limit on ordinary requests as an unknown one.
+    constexpr std::uint32_t usual = 4096;
+    if (!memory_bytes) return maxconn;
+    const std::uint32_t capacity = proxy::capacity_of_memory(*memory_bytes, request_bytes, 1);
+    if (maxconn != 0) return std::min(maxconn, capacity);
+    // On a larger machine, HAProxy's limit on open files may be reached before the memory is used.
+    return capacity < 2 * usual ? std::min(capacity, usual) : 0;
 }
 
 Result<CheckVerdict> check_haproxy(const CheckRequest& request) {

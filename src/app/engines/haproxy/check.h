@@ -10,6 +10,8 @@
 // certificate for it.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "app/engines/common/run_check.h"
@@ -29,5 +31,9 @@ namespace scrimp::app {
 
 /// Returns the `maxconn` of the global section in a configuration, or zero if there is none.
 [[nodiscard]] std::uint32_t global_maxconn(std::string_view configuration);
+
+/// Returns RenderOptions::request_capacity. `maxconn` is 0 if the configuration has none.
+[[nodiscard]] std::uint32_t haproxy_capacity(std::uint32_t maxconn,
+                                             std::optional<std::uint64_t> memory_bytes);
 
 }  // namespace scrimp::app

@@ -182,5 +182,15 @@ TEST(HaproxyMaxconn, is_read_only_from_the_global_section) {
     EXPECT_EQ(global_maxconn("global\n # maxconn 5\nfrontend a\n maxconn 9\n"), 0U);
 }
 
+TEST(HaproxyCapacity, follows_the_memory_of_a_small_machine) {
+    constexpr std::uint64_t megabyte = 1 << 20;
+    EXPECT_EQ(haproxy_capacity(0, 256 * megabyte), 2304U);
+    EXPECT_EQ(haproxy_capacity(0, 459 * megabyte), 4096U);
+    EXPECT_EQ(haproxy_capacity(0, 960 * megabyte), 0U);
+    EXPECT_EQ(haproxy_capacity(50'000, 459 * megabyte), 4160U);
+    EXPECT_EQ(haproxy_capacity(300, 459 * megabyte), 300U);
+    EXPECT_EQ(haproxy_capacity(300, std::nullopt), 300U);
+}
+
 }  // namespace
 }  // namespace scrimp::app

@@ -5,12 +5,15 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
+#include <thread>
 
 #include <fmt/format.h>
 
+#include "app/engines/common/processes.h"
 #include "app/engines/nginx/config.h"
 #include "base/ascii.h"
 #include "problems/node_kinds.h"
+#include "proxy/generator/concurrency.h"
 #include "runtime/host/log_file.h"
 
 namespace scrimp::app {
@@ -18,6 +21,14 @@ namespace {
 
 /// nginx's own default.
 constexpr std::size_t built_in_connections = 512;
+
+/// The memory of a compressed response that a slow client reads over HTTP/2.
+constexpr std::uint64_t slow_response_bytes = 224 << 10;
+
+std::uint32_t capacity_of_connections(const NginxLimits& limits) {
+    const std::size_t limit = limits.connections.value_or(built_in_connections);
+    return static_cast<std::uint32_t>(std::min(limit, limits.open_files.value_or(limit)) / 2);
+}
 
 /// The fix for a limit that is too low. `connections` is the new value of worker_connections.
 std::string raise_advice(const NginxLimits& limits, std::size_t connections) {
@@ -37,16 +48,6 @@ struct RecentShortage {
     NginxShortage shortage = NginxShortage::None;
     std::optional<std::string> overloaded_site{};
 };
-
-Problem overloaded_site_problem(const NginxLimits& limits, const std::string& site) {
-    const std::size_t connections = 2 * limits.connections.value_or(built_in_connections);
-    return {&problems::site_overloaded, site,
-            fmt::format("The site {} uses its whole share of nginx's connections, so further "
-                        "requests for it are rejected.",
-                        site),
-            "Check whether its application hangs. If it is only busy, raise the limit. " +
-                raise_advice(limits, std::max(connections, recommended_worker_connections))};
-}
 
 /// The latest shortages that nginx has logged recently under these limits.
 RecentShortage read_recent_shortage(const CheckRequest& paths, const NginxLimits& limits) {
@@ -75,21 +76,34 @@ bool NginxLimits::has_default_connections() const {
 }
 
 std::uint32_t NginxLimits::request_capacity() const {
-    const std::size_t limit = connections.value_or(built_in_connections);
-    return static_cast<std::uint32_t>(std::min(limit, open_files.value_or(limit)) / 2);
+    const std::uint32_t capacity = capacity_of_connections(*this);
+    if (!memory_bytes) return capacity;
+    return std::min(capacity,
+                    proxy::capacity_of_memory(*memory_bytes, slow_response_bytes, workers));
 }
 
 NginxLimits read_nginx_limits(const std::string& main, const std::string& target) {
-    constexpr std::array<std::string_view, 2> names{"worker_connections", "worker_rlimit_nofile"};
+    constexpr std::array<std::string_view, 4> names{"worker_connections", "worker_rlimit_nofile",
+"worker_processes", "pid"};
     NginxLimits limits{.connections_file = main, .open_files_file = main};
     const NginxIncludes includes(full_path(main).parent_path(), target);
+    std::string pid_file = "/run/nginx.pid";
     visit_nginx_blocks(main, includes, names, [&](const NginxSetting& setting) {
         if (setting.directive.parameters.size() != 1) return;
-        const bool is_connections = setting.directive.name == names[0];
-        (is_connections ? limits.connections : limits.open_files) =
-            ascii::parse_integer<std::size_t>(setting.directive.parameters[0]);
-        (is_connections ? limits.connections_file : limits.open_files_file) = setting.file;
+        const std::string& value = setting.directive.parameters[0];
+        const auto number = ascii::parse_integer<std::size_t>(value);
+        if (setting.directive.name == "pid") {
+            pid_file = value;
+        } else if (setting.directive.name == "worker_processes") {
+            const std::size_t automatic = std::thread::hardware_concurrency();
+            limits.workers = std::max<std::size_t>(1, number.value_or(automatic));
+        } else {
+            const bool is_connections = setting.directive.name == names[0];
+            (is_connections ? limits.connections : limits.open_files) = number;
+            (is_connections ? limits.connections_file : limits.open_files_file) = setting.file;
+        }
     });
+    limits.memory_bytes = proxy_memory_limit(pid_file);
     return limits;
 }
 
@@ -121,6 +135,21 @@ std::optional<Problem> reached_limit_error(const NginxLimits& limits, NginxShort
                     "requests fail.",
                     connections),
         raise_advice(limits, std::max(2 * connections, recommended_worker_connections))};
+}
+
+Problem overloaded_site_problem(const NginxLimits& limits, const std::string& site) {
+    const bool lacks_memory = limits.request_capacity() < capacity_of_connections(limits);
+    const std::size_t connections = std::max(2 * limits.connections.value_or(built_in_connections),
+                                             recommended_worker_connections);
+    return {&problems::site_overloaded, site,
+            fmt::format("The site {} uses its whole share of nginx's {}, so further requests for "
+                        "it are rejected.",
+                        site, lacks_memory ? "memory" : "connections"),
+            "Check whether its application hangs. If it is only busy, " +
+                (lacks_memory ? fmt::format("give nginx more than {} MB of memory, or set the "
+                                            "site's `concurrency-limit`.",
+                                            limits.memory_bytes.value_or(0) >> 20)
+                              : "raise the limit. " + raise_advice(limits, connections))};
 }
 
 std::optional<Problem> find_reached_nginx_limit(const CheckRequest& paths) {

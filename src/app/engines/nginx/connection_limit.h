@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -22,10 +23,12 @@ struct NginxLimits {
     std::string connections_file{};            ///< The file that sets it, or else the main file.
     std::optional<std::size_t> open_files{};   ///< worker_rlimit_nofile.
     std::string open_files_file{};             ///< Likewise.
+    std::size_t workers = 1;                   ///< worker_processes.
+    std::optional<std::uint64_t> memory_bytes{};  ///< For all workers together.
 
     /// Whether worker_connections has the default of nginx or of a distribution.
     [[nodiscard]] bool has_default_connections() const;
-    /// How many requests a worker can forward at the same time.
+    /// How many requests a worker has the connections and the memory to forward at the same time.
     [[nodiscard]] std::uint32_t request_capacity() const;
 };
 
@@ -38,6 +41,9 @@ struct NginxLimits {
 /// The error for a `shortage` that nginx has logged, with the limits that would fix it.
 [[nodiscard]] std::optional<Problem> reached_limit_error(const NginxLimits& limits,
                                                          NginxShortage shortage);
+
+/// The error for a site that has reached its share, with the resource that would raise the share.
+[[nodiscard]] Problem overloaded_site_problem(const NginxLimits& limits, const std::string& site);
 
 /// See Engine::find_reached_limit().
 [[nodiscard]] std::optional<Problem> find_reached_nginx_limit(const CheckRequest& paths);

@@ -33,5 +33,27 @@ TEST(NginxReachedLimit, names_the_limit_and_recommends_higher_values) {
     }
 }
 
+TEST(NginxCapacity, follows_the_memory_as_well_as_the_connections) {
+    const auto capacity = [](std::size_t workers, std::uint64_t megabytes) {
+        return NginxLimits{.connections = 4096, .workers = workers, .memory_bytes = megabytes << 20}
+            .request_capacity();
+    };
+    EXPECT_EQ(capacity(1, 459), 2048U);  // Linux reports this much of 512 MB.
+    EXPECT_EQ(capacity(2, 459), 1024U);
+    EXPECT_EQ(capacity(2, 460), 1024U);
+    EXPECT_EQ(capacity(1, 256), 1152U);
+    EXPECT_EQ(capacity(4, 16384), 2048U);
+    EXPECT_EQ(capacity(64, 512), 576U);
+    EXPECT_EQ(NginxLimits{.connections = 4096}.request_capacity(), 2048U);
+}
+
+TEST(NginxCapacity, recommends_more_of_the_resource_that_limits_a_site) {
+    NginxLimits limits{.connections = 4096, .memory_bytes = 256 << 20};
+    EXPECT_NE(overloaded_site_problem(limits, "a").fix.find("more than 256 MB"), std::string::npos);
+    limits.memory_bytes = 1024 << 20;
+    EXPECT_NE(overloaded_site_problem(limits, "a").fix.find("worker_connections 8192;"),
+              std::string::npos);
+}
+
 }  // namespace
 }  // namespace scrimp::app
