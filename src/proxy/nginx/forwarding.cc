@@ -17,17 +17,17 @@
 namespace scrimp::proxy {
 namespace {
 
-/// The first buffer has room for 32 kB of response headers. The others are for responses that ask to
-/// be buffered, which are never written to the disk. nginx rejects sizes that do not match.
+/// The first buffer has room for 32 kB of response headers. The others are for responses that ask
+/// to be buffered, which are never written to the disk. nginx rejects sizes that do not match.
 constexpr std::array<std::string_view, 5> buffer_sizes = {
-    "buffer_size 64k", "buffers 4 32k", "busy_buffers_size 64k", "temp_file_write_size 64k",
+    "buffer_size 36k", "buffers 4 32k", "busy_buffers_size 64k", "temp_file_write_size 64k",
     "max_temp_file_size 0"};
 
 void write_gzip(Text& text, const RenderOptions& options) {
     text.line("gzip on;");
     // Pages are a fifth smaller than at nginx's default level 1. Higher levels gain little more.
     text.line("gzip_comp_level 4;");
-    // A response to a slow client then needs 220 kB instead of 480, and is up to 1 % larger. A
+    // These save over 170 kB for each response to a slow client, and make it up to 1 % larger. A
     // smaller gzip_window would make pages 6 % larger.
     text.line("gzip_hash 32k;");
     text.line("gzip_buffers 2 8k;");
