@@ -1,10 +1,9 @@
-// Limits on a site's concurrent requests. All sites share the proxy's connections and memory. A site
-// with a hung application or with slow clients would otherwise use all of them.
+// Limits on a site's concurrent requests. All sites share the proxy's connections and memory. A
+// site with a hung application or with slow clients would otherwise use all of them.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -30,19 +29,14 @@ struct SiteShare {
 inline constexpr std::string_view asset_path_pattern =
     "[.](?:css|m?js|woff2?|png|jpe?g|gif|webp|avif|svg)$";
 
-/// Whether the table has at least three applications, so that two can hang beside a working one.
+/// Whether two sites can hang beside a working one. Closed sites do not count, because the root
+/// helper cannot read all of them back from a configuration.
 [[nodiscard]] inline bool has_several_neighbours(const service::RoutingTable& table) {
-    std::set<std::string> names;
-    const auto is_third = [&names](const service::Application& application) {
-        names.insert(application.name.folded());
-        return names.size() == 3;
-    };
-    return std::ranges::any_of(table.routes, is_third, &service::Route::application) ||
-           std::ranges::any_of(table.closed, is_third);
+    return table.routes.size() >= 3;
 }
 
 /// Returns the request capacity that `memory_bytes` allow each of `processes`. One site's ordinary
-/// requests, of `request_bytes` each, can then use half of the memory.
+/// requests, of `request_bytes` each, can then use about half of the memory.
 [[nodiscard]] constexpr std::uint32_t capacity_of_memory(std::uint64_t memory_bytes,
                                                          std::uint64_t request_bytes,
                                                          std::uint64_t processes) {

@@ -32,7 +32,7 @@ struct HaproxyBackend {
     std::string_view hold_socket = {};   ///< As in RenderOptions.
     std::uint32_t request_capacity = 0;  ///< As in RenderOptions.
     bool has_several_neighbours = false;
-    std::uint32_t server_limit = 0;      ///< See haproxy_server_limit().
+    std::uint32_t server_limit = 0;  ///< See haproxy_server_limit().
 };
 /// Writes the backend, and before it the userlist for basic-auth.
 void write_haproxy_backend(Text& text, const HaproxyBackend& backend);

@@ -74,9 +74,10 @@ void write_haproxy_concurrency(Text& text, const HaproxyBackend& backend) {
                   "{ req.hdr(Accept) -i -m sub text/event-stream }");
     if (!has_capacity || !backend.has_several_neighbours) return;
     write_haproxy_rule(
-        text, fmt::format("http-request deny deny_status 503 if {{ sc2_conn_cur gt {0} }} "
-                          "{{ fc_http_major 1 }} || {{ sc2_conn_cur gt {0} }} !{{ path_reg '{1}' }}",
-                          share.dynamic, asset_path_pattern));
+        text,
+        fmt::format("http-request deny deny_status 503 if {{ sc2_conn_cur gt {0} }} "
+                    "{{ fc_http_major 1 }} || {{ sc2_conn_cur gt {0} }} !{{ path_reg '{1}' }}",
+                    share.dynamic, asset_path_pattern));
 }
 
 }  // namespace scrimp::proxy

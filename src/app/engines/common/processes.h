@@ -35,8 +35,8 @@ enum class NameMatch : bool { Whole, Prefix };
 /// Returns the processes of `program` in this machine's own network, and none in a container's.
 [[nodiscard]] std::vector<std::filesystem::path> find_local_processes(
     const std::string& program, NameMatch match = NameMatch::Whole);
-/// Returns the bytes of memory that the process named in `pid_file` may use. While that process does
-/// not run, it returns the limit of the machine or the container.
+/// Returns the bytes of memory that the process named in `pid_file` may use. While that process
+/// does not run, it returns the limit of the machine or the container.
 [[nodiscard]] std::optional<std::uint64_t> proxy_memory_limit(const std::string& pid_file);
 /// Returns the user of a proxy's workers, if they run and are not root's.
 [[nodiscard]] std::optional<runtime::User> worker_user(const std::string& program);

@@ -73,7 +73,7 @@ class HaproxyEngine final : public Engine {
         const Result<std::string> main = read_proxy_file(paths.main);
         return {.is_complete = main.has_value(),
                 .request_capacity = haproxy_capacity(global_maxconn(main.value_or("")),
- proxy_memory_limit("/run/haproxy.pid"))};
+                                                     proxy_memory_limit("/run/haproxy.pid"))};
     }
 
     Result<std::string> read_access_log(const std::string& log, const std::string& after,

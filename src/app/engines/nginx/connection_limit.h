@@ -19,11 +19,11 @@ namespace scrimp::app {
 inline constexpr std::size_t recommended_worker_connections = 4096;
 
 struct NginxLimits {
-    std::optional<std::size_t> connections{};  ///< worker_connections.
-    std::string connections_file{};            ///< The file that sets it, or else the main file.
-    std::optional<std::size_t> open_files{};   ///< worker_rlimit_nofile.
-    std::string open_files_file{};             ///< Likewise.
-    std::size_t workers = 1;                   ///< worker_processes.
+    std::optional<std::size_t> connections{};     ///< worker_connections.
+    std::string connections_file{};               ///< The file that sets it, or else the main file.
+    std::optional<std::size_t> open_files{};      ///< worker_rlimit_nofile.
+    std::string open_files_file{};                ///< Likewise.
+    std::size_t workers = 1;                      ///< worker_processes.
     std::optional<std::uint64_t> memory_bytes{};  ///< For all workers together.
 
     /// Whether worker_connections has the default of nginx or of a distribution.
