@@ -13,14 +13,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 from harness.case import ClusterCase
 from harness.cluster import Cluster
-from harness.http2 import Uploads
+from harness.http2 import StalledDownloads, Uploads
+from harness.memory_group import MemoryGroup
 from harness.network import free_port
 from harness.node import Node, application, scrimplb
 from harness.request_case import ENGINE
 from harness.wait import wait_until
 
 SHOP, CHAT = "shop.scrimp.test", "chat.scrimp.test"
-CAPACITY, TOTAL_SHARE, ORDINARY_SHARE = 256, 200, 125
+CAPACITY, TOTAL_SHARE, ORDINARY_SHARE, DYNAMIC_SHARE = 256, 200, 125, 75
 WEBSOCKET = ("Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
              "Sec-WebSocket-Key: c2NyaW1wIHNjcmltcCBsYg==\r\n")
 
@@ -82,8 +83,9 @@ class IsolationCase(ClusterCase):
                 main.read_text().replace("global\n", f"global\n maxconn {CAPACITY}\n", 1))
         return cluster
 
-    def serve(self, backends=1, **options):
-        """Each backend serves the shop with these options, and the chat without any."""
+    def serve(self, backends=1, others=(), **options):
+        """Each backend serves the shop with these options, and the chat without any. `others` are
+        the domains of further applications on the shop's server."""
         cluster, self.servers = self.cluster, []
         cluster.start_balancer()
         for number in range(backends):
@@ -92,7 +94,9 @@ class IsolationCase(ClusterCase):
                           for _ in range(2))
             config["backend-config"] = {"applications": [
                 {**application("shop", cluster.nginx.https_port, shop.port, [SHOP]), **options},
-                application("chat", cluster.nginx.https_port, chat.port, [CHAT])]}
+                application("chat", cluster.nginx.https_port, chat.port, [CHAT]),
+                *(application(domain.partition(".")[0], cluster.nginx.https_port, shop.port,
+                              [domain]) for domain in others)]}
             node = Node(f"b{number}", cluster.directory, config)
             node.start()
             self.addCleanup(node.kill)
@@ -105,11 +109,11 @@ class IsolationCase(ClusterCase):
     def waiting(self):
         return sum(len(server.waiting) for server in self.servers)
 
-    def start_requests(self, count, headers="", method="GET", path="/hang"):
+    def start_requests(self, count, headers="", method="GET", path="/hang", host=SHOP):
         for _ in range(count):
             client = self.enterContext(
-                self.cluster.client.open(SHOP, self.cluster.nginx.https_port))
-            client.sendall(f"{method} {path} HTTP/1.1\r\nHost: {SHOP}\r\n{headers}\r\n".encode())
+                self.cluster.client.open(host, self.cluster.nginx.https_port))
+            client.sendall(f"{method} {path} HTTP/1.1\r\nHost: {host}\r\n{headers}\r\n".encode())
 
     def fill(self, count, headers=""):
         expected = self.waiting() + count
@@ -138,6 +142,26 @@ class DefaultShare(IsolationCase):
         self.assertEqual(self.waiting(), ORDINARY_SHARE)
         self.servers[0].release()
         self.wait_shop()
+
+    def test_three_hung_sites_leave_room(self):
+        hung = [f"hung{number}.scrimp.test" for number in range(3)]
+        self.serve(others=hung)
+        for count, host in enumerate(hung, 1):
+            self.start_requests(ORDINARY_SHARE, path="/hang.js", host=host)
+            wait_until(lambda: self.waiting() == count * DYNAMIC_SHARE, 30, f"{host} has its share")
+            self.assertEqual(self.cluster.get(host).status, 503)
+        self.assertEqual([self.cluster.get(host).status for host in (SHOP, CHAT)], [200, 200])
+
+    def test_assets_over_http2_keep_the_whole_share_among_several_sites(self):
+        self.serve(others=["third.scrimp.test"])
+        for path, share in (("/hang", DYNAMIC_SHARE), ("/hang.js?v=1", ORDINARY_SHARE)):
+            browser = StalledDownloads(self.cluster.nginx.chain, SHOP,
+                                       ("127.0.0.1", self.cluster.nginx.https_port))
+            self.addCleanup(browser.close)
+            excess = self.waiting() + 90 - share
+            browser.start(path, 90)
+            self.assertEqual(browser.count_successes(excess), 0)
+            wait_until(lambda: self.waiting() == share, 30, f"{share} requests reach the shop")
 
     def test_websockets_have_a_larger_share(self):
         self.serve()
@@ -225,6 +249,27 @@ class Nginx(IsolationCase):
         self.assertNotIn("[error]", self.cluster.nginx.log())
         self.cluster.get(CHAT, "/crash")
         self.assertIn("prematurely closed", self.cluster.nginx.log())
+
+
+@unittest.skipUnless(ENGINE == "nginx", "HAProxy's process is found only by the package's pid file")
+class SmallMemory(IsolationCase):
+    def make_cluster(self):
+        return Cluster(workers=1, connections=4096)
+
+    def setUp(self):
+        group = MemoryGroup(140)
+        if not group.path:
+            self.skipTest(f"no limit on memory can be set: {group.why_none}")
+        self.addCleanup(group.remove)  # After the cluster has ended.
+        super().setUp()
+        group.take(self.cluster.nginx.pid, *self.cluster.nginx.workers())
+
+    def test_the_share_follows_the_limit_of_nginxs_control_group(self):
+        self.serve()
+        self.fill(311)
+        self.assertEqual(self.cluster.get(SHOP).status, 200)
+        self.fill(1)
+        self.assert_only_the_shop_is_rejected()
 
 
 class ConcurrencyLimit(IsolationCase):

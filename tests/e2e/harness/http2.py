@@ -8,6 +8,7 @@ _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 _DATA, _HEADERS, _RESET, _SETTINGS, _PING, _GOAWAY, _WINDOW_UPDATE = 0, 1, 3, 4, 6, 7, 8
 _ACK, _END_STREAM, _END_HEADERS = 1, 1, 4
 _INITIAL_WINDOW_SIZE = 4
+_STATUS_200 = 0x88
 
 
 class _Connection:
@@ -71,6 +72,28 @@ class Uploads(_Connection):
                 self._updates[stream] += int.from_bytes(payload, "big")
             elif kind == _PING and flags & _ACK:
                 return [self._initial_window + update for update in self._updates.values()]
+
+
+class StalledDownloads(_Connection):
+    """Requests on one connection of which each response stops after its first 64 kB."""
+
+    def __init__(self, certificate: str, host: str, address: tuple[str, int]) -> None:
+        super().__init__(certificate, host, socket.create_connection(address, 60))
+        self._send(_WINDOW_UPDATE, 0, 0, struct.pack(">I", 1 << 30))
+
+    def start(self, path: str, count: int) -> None:
+        for _ in range(count):
+            self._request("GET", path, _END_STREAM, {"accept-encoding": "gzip"})
+
+    def count_successes(self, count: int) -> int:
+        """Waits for the headers of `count` responses, and returns how many have status 200."""
+        statuses = []
+        while len(statuses) < count:
+            kind, _, _, payload = self._receive()
+            assert kind != _GOAWAY, payload
+            if kind == _HEADERS:
+                statuses.append(payload[0])
+        return statuses.count(_STATUS_200)
 
 
 class Visits(_Connection):
