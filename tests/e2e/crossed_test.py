@@ -1,6 +1,6 @@
 """Crosses site features with events, on the packages under systemd. Each feature is a site with
 steady visitors. Every visit must succeed unless the event states otherwise, no guard may open, and
-`status` must agree with the visits.
+`status` must agree with the visits. A quiet site, which the events spare, must not lose a request.
 
 `--full` runs every pair and enforces the stated times exactly. The short form runs a part that
 SCRIMP_SEED selects. SCRIMP_FEATURES=limit,tcp and SCRIMP_EVENTS=rush,drain select others.
@@ -11,8 +11,9 @@ import random
 import unittest
 
 from harness.booted import BootedCase
+from harness.crossed import neighbours  # noqa: F401 (it adds events)
 from harness.crossed.events import EVENTS, Stage
-from harness.crossed.features import FEATURES, CrossedWorld
+from harness.crossed.features import FEATURES, QUIET, QUIET_VISITORS, CrossedWorld
 from harness.fleet import DEGRADED, WELL
 from harness.size import WHOLE, load_text
 from harness.unattended.faults import RECOVERY_SECONDS
@@ -36,11 +37,11 @@ class Crossed(BootedCase):
         with self.diagnosis_on_failure():
             world = CrossedWorld(self, features)
             regulars = [visitor for feature in world.features
-                        for visitor in feature.visitors(Visitors(world))]
+                        for visitor in feature.visitors(Visitors(world))] + list(QUIET_VISITORS)
         visitors = Visitors(world)
         judge = Judge(visitors.visits, regulars)
         with visitors.running(*regulars), self.diagnosis_on_failure():
-            with judge.outage(world.sites, back_within=RECOVERY_SECONDS):
+            with judge.outage([*world.sites, QUIET], back_within=RECOVERY_SECONDS):
                 report("the sites are set up")  # The last certificate may still be on its way.
             judge.settle()
             truth = Truth(world, visitors.visits)

@@ -1,1 +1,1 @@
-"""The parts of crossed_test.py: site features, events, and the options that they cover."""
+"""The parts of crossed_test.py: site features, events, neighbours, and the options covered."""

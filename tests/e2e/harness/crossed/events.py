@@ -1,4 +1,4 @@
-"""The events. Each one happens to the sites of all features at the same time.
+"""The events. Each one happens to the sites of all features at the same time, and spares QUIET.
 
 To add an event, write a function with the decorator @event. It tells the judge what the event may
 cost, causes the event, and restores the sites.
@@ -15,7 +15,7 @@ from ..unattended.faults import PROXY_SECONDS, RECOVERY_SECONDS
 from ..unattended.judge import PROMPT_SECONDS, Judge
 from ..unattended.visitors import Visitor, Visitors
 from ..unattended.world import Site
-from .features import LIMIT, Container, CrossedWorld, Feature, Folder, Limit, Standby, Tcp
+from .features import LIMIT, QUIET, Container, CrossedWorld, Feature, Folder, Limit, Standby, Tcp
 
 QUEUE_SECONDS = 10
 HUNG_SECONDS = 15
@@ -57,8 +57,8 @@ def event(function: Event) -> Event:
 
 @event
 def crashed_worker(stage: Stage) -> None:
-    """The worker dies while the limited site is full."""
-    with stage.judge.outage(stage.world.sites, back_within=PROXY_SECONDS):
+    """The worker, which serves all sites, dies while the limited site is full."""
+    with stage.judge.outage([*stage.world.sites, QUIET], back_within=PROXY_SECONDS):
         with stage.visitors.running(*(Visitor(site, "/slow", per_second=LIMIT) for site in
                                       stage.sites(lambda each: isinstance(each, Limit)))):
             stage.judge.watch(SLOW_SECONDS)

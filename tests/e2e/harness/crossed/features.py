@@ -312,10 +312,19 @@ class Tcp(Feature):
     has_spare = False
 
 
+QUIET = Site("quiet", 8020, ("b2",))
+"""No event happens to this site, so it must not lose a request."""
+QUIET_VISITORS = (Visitor(QUIET),
+                  *(Visitor(QUIET, per_second=1, form_bytes=size) for size in (30_000, 300_000)))
+
+
 class CrossedWorld(World):
+    """`sites` contains the sites of the features, but not QUIET."""
+
     def __init__(self, case: BootedCase, names: list[str]) -> None:
         self.features = [FEATURES[name](self) for name in names]
         super().__init__(case, tuple(each.site for each in self.features))
+        super()._serve(QUIET)
 
     def _serve(self, site: Site) -> None:
         next(each for each in self.features if each.site == site).set_up()

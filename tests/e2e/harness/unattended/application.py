@@ -2,9 +2,9 @@
 
 Each response has the header `X-Served-By: NAME HOST`. /slow responds after SLOW_SECONDS, /crash
 drops the connection, /auth requires credentials, and /socket is a WebSocket that sends a message
-every MESSAGE_SECONDS. The files /run/PORT.broken, /run/PORT.busy and /run/PORT.starts-slowly make
-it misbehave. The broken version forces HTTPS, so only requests with X-Forwarded-Proto see its
-error.
+every MESSAGE_SECONDS. /app.js is a script that hardly shrinks when compressed. The files
+/run/PORT.broken, /run/PORT.busy and /run/PORT.starts-slowly make it misbehave. The broken version
+forces HTTPS, so only requests with X-Forwarded-Proto see its error.
 """
 
 import asyncio
@@ -24,6 +24,7 @@ STARTING_SECONDS = 3
 _READY_AT = time.monotonic() + STARTING_SECONDS
 MESSAGE = b"\x81\x04tick"
 _WEBSOCKET_GUID = b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+_SCRIPT = base64.b64encode(os.urandom(200_000))
 _BACKLOG = 4096
 """While the process is stopped, the kernel must still accept a whole crowd's connections."""
 
@@ -59,7 +60,13 @@ async def _serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
           contextlib.suppress(ConnectionError, EOFError, asyncio.CancelledError)):
         while time.monotonic() > _READY_AT or not _has_mode("starts-slowly"):
             request = await reader.readuntil(b"\r\n\r\n")
+            if length := re.search(rb"(?i)\ncontent-length: (\d+)", request):
+                await reader.readexactly(int(length[1]))
             match request.split()[1]:
+                case b"/app.js":
+                    writer.write(b"HTTP/1.1 200 OK\r\nContent-Type: text/javascript\r\n"
+                                 b"Content-Length: %d\r\n\r\n%s" % (len(_SCRIPT), _SCRIPT))
+                    continue
                 case b"/crash":
                     return
                 case b"/socket":

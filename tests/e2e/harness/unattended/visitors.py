@@ -10,7 +10,7 @@ import resource
 import socket
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ..fleet import OFFICE, VISITOR
 from ..wait import join
@@ -19,9 +19,12 @@ from .world import CHAT, PASSWORD, SHOP, SITES, USER, Site, World
 
 TIMEOUT_SECONDS = 40
 """This is longer than any delay that the judge allows, and shorter than the proxies' timeout."""
-_CREDENTIALS = f"Authorization: Basic {base64.b64encode(f'{USER}:{PASSWORD}'.encode()).decode()}"
 _UPGRADE = ("Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13",
             "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==")
+
+
+def _credentials(password: str) -> str:
+    return f"Authorization: Basic {base64.b64encode(f'{USER}:{password}'.encode()).decode()}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -40,9 +43,14 @@ class Visitor:
     cookie: str = ""
     stays_on: str = ""
     """The backend that the cookie selects."""
+    form_bytes: int = 0
+    """The size of the body that this visitor posts."""
+    guesses: bool = False
+    """True for a stranger who tries another password with each request."""
 
     def __str__(self) -> str:
         kind = (f"WebSocket to {self.listens_to}" if self.listens_to else
+                f"POST of {self.form_bytes} bytes" if self.form_bytes else
                 "stranger" if self.is_stranger else "anonymous GET" if self.is_anonymous else "GET")
         return f"{kind} at {self.site.name}{self.path}"
 
@@ -110,14 +118,15 @@ class Visitors:
                 join(thread)
 
     @contextlib.contextmanager
-    def crowd(self, site: Site, count: int) -> Iterator[None]:
+    def crowd(self, site: Site, count: int, paths: Sequence[str] = ("/",)) -> Iterator[None]:
         """Sends `count` requests, and keeps their connections open. They are not recorded."""
         _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
         resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
         with contextlib.ExitStack() as connections:
             for number in range(count):
                 with contextlib.suppress(ConnectionError):  # The proxy may reject the excess.
-                    connections.enter_context(self._request(Visitor(site)))
+                    connections.enter_context(
+                        self._request(Visitor(site, paths[number % len(paths)])))
                 if number % 50 == 0:  # The pause keeps the proxy's listen queue from overflowing.
                     time.sleep(0.1)
             yield
@@ -144,8 +153,11 @@ class Visitors:
     @contextlib.contextmanager
     def _request(self, visitor: Visitor) -> Iterator[io.BufferedReader]:
         site = visitor.site
-        lines = [f"GET {visitor.path} HTTP/1.1", f"Host: {site.domain}",
-                 *([] if visitor.is_stranger or visitor.is_anonymous else [_CREDENTIALS]),
+        lines = [f"{'POST' if visitor.form_bytes else 'GET'} {visitor.path} HTTP/1.1",
+                 f"Host: {site.domain}",
+                 *([] if visitor.is_stranger or visitor.is_anonymous else [_credentials(PASSWORD)]),
+                 *([_credentials(str(random.random()))] if visitor.guesses else []),
+                 *([f"Content-Length: {visitor.form_bytes}"] if visitor.form_bytes else []),
                  *([f"Cookie: {visitor.cookie}"] if visitor.cookie else []),
                  *(_UPGRADE if visitor.listens_to else []), "", ""]
         with contextlib.ExitStack() as stack:
@@ -159,7 +171,7 @@ class Visitors:
             if site.has_tls:
                 connection = stack.enter_context(
                     self._world.tls.wrap_socket(connection, server_hostname=site.domain))
-            connection.sendall("\r\n".join(lines).encode())
+            connection.sendall("\r\n".join(lines).encode() + bytes(visitor.form_bytes))
             yield stack.enter_context(connection.makefile("rb"))
 
     @contextlib.contextmanager
