@@ -97,7 +97,8 @@ def neighbour_has_slow_readers(stage: Stage) -> None:
             phone = StalledDownloads(str(authority), site.domain, (world.balancer.address, 443))
             stack.callback(phone.close)
             phone.start("/app.js", SCRIPTS)
-            assert phone.count_successes(SCRIPTS) == SCRIPTS, "a script was rejected"
+            if ENGINE != "haproxy":  # It can hold back a response while other streams are stalled.
+                assert phone.count_successes(SCRIPTS) == SCRIPTS, "a script was rejected"
         _watch_visits(stage)
         sizes = world.balancer.run(f"ps -o rss= -C {ENGINE}")
         megabytes = sum(map(int, sizes.split())) >> 10
