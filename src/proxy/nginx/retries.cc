@@ -116,6 +116,8 @@ void write_retry_maps(Text& text, const service::RoutingTable& table,
          "$scrimp_give_up_in");
     rule("The retry went to the same dying or hung backend, although there is another one.",
          R"(^([^ ]+) : \1[|]1[|].*[|](?:GET|HEAD) )", "$scrimp_retry_in");
+    rule("The only backend has refused a new connection too.",
+         R"(^(?:[^|]* )?([^ |]+) : \1[|][|].*: 0:*$)", "$scrimp_give_up_in");
     rule("Many backends have left. The location for uploads tries all of the others.",
          fmt::format("@scrimp_retries(?<scrimp_place>[^|]*)[|].*[|](?:POST|PATCH|{}) "
                      "(?:[0, ]*:){{{}}}[0, ]*$",
