@@ -1,3 +1,4 @@
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 
 #include <gtest/gtest.h>
@@ -68,6 +69,20 @@ TEST(AccessLog, replaces_the_operators_logs_in_each_server_of_nginx) {
     EXPECT_EQ(times(text, "\n    " + line), 3U);
     EXPECT_EQ(times(text, "\naccess_log"), 0U);
     EXPECT_EQ(nginx_access_log_in(text), access_log);
+}
+
+TEST(AccessLog, goes_through_links_once_the_check_of_nginx_has_made_them) {
+    RenderOptions options = logging();
+    options.learned = nginx_http_sentence({.links_logs = true, .error_level = "warn"});
+    const std::string text = logged_text("nginx", options);
+    EXPECT_EQ(times(text, "access_log \"/etc/.lb.conf.requests\" scrimp_access buffer="), 3U);
+    EXPECT_EQ(times(text, "error_log \"/etc/.lb.conf.errors\" warn;"), 3U);
+    EXPECT_EQ(times(text, " buffer="), 3U);
+    EXPECT_EQ(nginx_access_log_in(text), access_log);
+    EXPECT_TRUE(check_nginx_rendering(text, logging()));
+
+    options.learned = nginx_http_sentence({.links_logs = true, .error_level = "debug"});
+    EXPECT_EQ(times(logged_text("nginx", options), "error_log"), 0U);
 }
 
 TEST(AccessLog, names_applications_of_nginx_as_they_are_called) {

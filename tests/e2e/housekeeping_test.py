@@ -115,7 +115,7 @@ class Housekeeping(BootedCase):
         self.wait_closed(visitor)
 
     @only_nginx
-    def test_logs_are_rotated_unless_logrotate_manages_them(self):
+    def test_only_the_operators_own_log_is_left_to_logrotate(self):
         logs = [self.machine.file(f"/var/log/nginx/{name}.log")
                 for name in ("scrimplb-requests", "access", "error")]
 
@@ -124,11 +124,18 @@ class Housekeeping(BootedCase):
                        PATIENCE, f"the rotated logs are {expected}", 0.2)
 
         self.machine.run("touch /usr/sbin/logrotate; truncate --size 33M /var/log/nginx/*.log")
-        wait_rotated([True, False, False])
+        wait_rotated([True, False, True])
         self.machine.run("rm /usr/sbin/logrotate")
         wait_rotated([True, True, True])
         self.visit(HOME.domain)
         wait_until(lambda: "curl" in logs[0].read_text(), PATIENCE, "nginx writes the new log")
+
+        def open_files():
+            return self.machine.run("ls -l /proc/$(cat /run/nginx.pid)/fd")
+
+        wait_until(lambda: "/run/scrimplb-" in open_files(), PATIENCE, "nginx writes to spools")
+        self.machine.run("systemctl kill --signal=KILL scrimplb; systemctl stop scrimplb")
+        wait_until(lambda: "/run/scrimplb-" not in open_files(), PATIENCE, "nginx leaves them")
 
 
 if __name__ == "__main__":

@@ -246,9 +246,10 @@ class Nginx(IsolationCase):
         self.assertEqual([self.cluster.get(SHOP, path).status
                           for path in ("/denied", "/office", "/", "/", "/")],
                          [403, 403, 200, 200, 429])
-        self.assertNotIn("[error]", self.cluster.nginx.log())
         self.cluster.get(CHAT, "/crash")
-        self.assertIn("prematurely closed", self.cluster.nginx.log())
+        wait_until(lambda: "prematurely closed" in self.cluster.nginx.log(), 10, "a logged error")
+        self.assertEqual([line for line in self.cluster.nginx.log().splitlines()
+                          if "[error]" in line and "/crash" not in line], [])
 
 
 @unittest.skipUnless(ENGINE == "nginx", "HAProxy's process is found only by the package's pid file")

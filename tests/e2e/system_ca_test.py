@@ -132,7 +132,7 @@ class SystemAuthorities(ClusterCase):
         own.touch(0o600)
         own.write_text(f"proxy_ssl_crl {revoked};\n")
         self.wait_until_distrusted()
-        self.assertIn("certificate revoked", self.cluster.nginx.log())
+        wait_until(lambda: "certificate revoked" in self.cluster.nginx.log(), 10, "a logged error")
 
     def test_a_rollback_uses_the_bundle(self):
         cluster = self.cluster

@@ -245,6 +245,9 @@ void write_rollouts(Exposition& out, const RolloutStatus& rollout, const Balance
     out.single("scrimplb_proxy_reloads_total", counter, "Reloads of the proxy.", rollout.reloads);
     out.single("scrimplb_proxy_patches_total", counter, "Changes applied without a reload.",
                counts.patches);
+    out.single("scrimplb_proxy_log_lines_lost_total", counter,
+               "Lines of the proxy's logs that a stalled or full disk did not accept.",
+               counts.lost_log_lines);
     out.single("scrimplb_proxy_old_workers", gauge,
                "Workers from earlier reloads that still have open connections.",
                rollout.old_workers);

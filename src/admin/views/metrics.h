@@ -47,6 +47,7 @@ struct BalancerCounts {
     /// When our address was last published, in Unix seconds. 0: not yet; nothing: publishing is
     /// off.
     std::optional<std::int64_t> published_at{};
+    std::uint64_t lost_log_lines = 0;
 };
 
 struct MetricsView {

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 15> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 17> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -35,7 +35,9 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 15> verb_names
      {"disconnect", ActivationVerb::Disconnect},
      {"reclaim", ActivationVerb::Reclaim},
      {"firewall", ActivationVerb::Firewall},
-     {"sweep", ActivationVerb::Sweep}}};
+     {"sweep", ActivationVerb::Sweep},
+     {"divert", ActivationVerb::Divert},
+     {"restore", ActivationVerb::Restore}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},
@@ -44,7 +46,8 @@ constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names 
 bool takes_text(ActivationVerb verb) {
     return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
            verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate &&
-           verb != ActivationVerb::Limit && verb != ActivationVerb::Reclaim;
+           verb != ActivationVerb::Limit && verb != ActivationVerb::Reclaim &&
+           verb != ActivationVerb::Divert && verb != ActivationVerb::Restore;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.
@@ -142,8 +145,13 @@ Result<ActivationAnswer> ask_helper(const std::string& socket, Duration longest,
     // A server that refuses this user does not read the text, so its answer matters more than an
     // error of write().
     const auto sent = stream->write(encode_activation_head({verb, text.size()}) + text);
+    std::vector<runtime::SharedDescriptor> files = stream->receive_files();
     const auto bytes = stream->read(activation_answer_bytes_max + activation_head_bytes_max);
-    if (bytes && !bytes->empty()) return parse_activation_answer(*bytes);
+    if (bytes && !bytes->empty()) {
+        Result<ActivationAnswer> answer = parse_activation_answer(*bytes);
+        if (answer) answer->files = std::move(files);
+        return answer;
+    }
     if (!sent) return fail(socket + ": " + sent.error().message);
     return fail(socket + ": " + (bytes ? "no answer" : bytes.error().message));
 }

@@ -12,6 +12,8 @@
 //   scrimplb 1 sites 0           list the operator's own sites (app/balancer/proxy_files.h)
 //   scrimplb 1 logs BYTES        list the requests that this admin::RequestQuery asks for
 //   scrimplb 1 rotate 0          rotate the proxy's logs, if they are too large
+//   scrimplb 1 divert 0          divert the proxy's logs; passes a spool and a file for each path
+//   scrimplb 1 restore 0         let the proxy write its log files again
 //   scrimplb 1 limit 0           report a limit on connections that the proxy has just reached
 //   scrimplb 1 disconnect BYTES  close the proxy's connections to the upstream at this address
 //   scrimplb 1 sweep BYTES       close the proxy's long-lived connections of this ConnectionSweep
@@ -33,6 +35,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "runtime/host/descriptor.h"
 
 namespace scrimp::app {
 
@@ -60,6 +63,8 @@ enum class ActivationVerb : std::uint8_t {
     Reclaim,
     Firewall,
     Sweep,
+    Divert,
+    Restore,
 };
 
 struct ActivationHead {
@@ -73,6 +78,7 @@ enum class ActivationFate : std::uint8_t { Done, Refused, Failed };
 struct ActivationAnswer {
     ActivationFate fate{};
     std::string text;
+    std::vector<runtime::SharedDescriptor> files{};  ///< Only for Divert.
     friend bool operator==(const ActivationAnswer&, const ActivationAnswer&) = default;
 };
 

@@ -57,7 +57,7 @@ struct ActivateOptions {
 
 void give_answer(runtime::UnixStream& stream, const ActivationAnswer& answer) {
     stream.set_deadline(runtime::now() + answer_longest);
-    const auto sent = stream.write(encode_activation_answer(answer));
+    const auto sent = stream.write(encode_activation_answer(answer), answer.files);
     if (!sent) {
         return runtime::log_warning("cannot send the answer: " + sent.error().message);
     }

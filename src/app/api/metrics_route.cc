@@ -66,6 +66,7 @@ void add_metrics_page(HttpRouter& router, AdminSources sources) {
         if (sources.balancer != nullptr) {
             view.routes = std::move(routes);
             view.balancer = counts_of(sources.balancer->proxy(), sources.publisher);
+            view.balancer->lost_log_lines = sources.balancer->log_relay().lost_lines();
         }
         return admin::Response{.content_type = std::string(admin::exposition_type),
                                .body = admin::metrics_text(view)};

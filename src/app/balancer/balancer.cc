@@ -63,6 +63,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
     : history_(std::move(history)),
       openings_(budget),
       request_log_(loop, config),
+      log_relay_(loop, ProxyFiles(config)),
       lockouts_(loop, files, request_log_.thread(), config, *history_),
       routes_(loop, files, request_log_.thread(), config, budget, std::move(start),
               registry_hooks()),
@@ -101,6 +102,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
         if (is_accepted && !proxy_.rollout().serves_pinned)
             routes_.monitor().handle_served(end.revision);
         if (is_accepted) lockouts_.handle_served(proxy_, registry());
+        if (is_accepted) log_relay_.handle_reload();
         deliveries_.handle_ended(end, is_accepted);
         listeners_.sites_changed();
         handle_moved();
@@ -127,14 +129,14 @@ void Balancer::handle_moved() {
 void Balancer::stop(std::function<void()> then) {
     traffic_.close();
     lockouts_.stop();
-    proxy_.stop(std::move(then));
+    proxy_.stop([this, then = std::move(then)] { log_relay_.stop(then); });
 }
 
 std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all;
     for (std::vector<Problem> part :
          {proxy_.problems(), generations_.problems(), routes_.problems(), folders_.problems(),
-          connection_limit_.problems(), lockouts_.problems()})
+          connection_limit_.problems(), lockouts_.problems(), log_relay_.problems()})
         std::ranges::move(part, std::back_inserter(all));
     return all;
 }

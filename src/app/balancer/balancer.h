@@ -17,6 +17,7 @@
 #include "app/balancer/folder_watch.h"
 #include "app/balancer/generations.h"
 #include "app/balancer/lockout_driver.h"
+#include "app/balancer/log_relay.h"
 #include "app/balancer/opening_log.h"
 #include "app/balancer/proxy_driver.h"
 #include "app/balancer/registry_driver.h"
@@ -61,6 +62,7 @@ class Balancer {
     [[nodiscard]] Deliveries& deliveries() { return deliveries_; }
     [[nodiscard]] Generations& generations() { return generations_; }
     [[nodiscard]] RequestLog& request_log() { return request_log_; }
+    [[nodiscard]] const LogRelay& log_relay() const { return log_relay_; }
     [[nodiscard]] const OpeningLog& openings() const { return openings_; }
     [[nodiscard]] const ConnectionLimitWatch& connection_limit() const { return connection_limit_; }
     /// Returns null if the proxy's requests are not counted.
@@ -81,6 +83,7 @@ class Balancer {
     std::unique_ptr<ConfigHistory> history_;
     OpeningLog openings_;
     RequestLog request_log_;
+    LogRelay log_relay_;
     LockoutDriver lockouts_;
     RegistryDriver routes_;
     ProxyDriver proxy_;

@@ -2,8 +2,10 @@
 
 #include <linux/capability.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 #include "app/balancer/logrotate_rules.h"
 #include "app/balancer/rollout_setup.h"
@@ -11,6 +13,7 @@
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
 #include "base/ascii.h"
+#include "base/lines.h"
 #include "base/strings.h"
 #include "problems/node_kinds.h"
 #include "runtime/host/command.h"
@@ -32,6 +35,9 @@ static void visit_fields(StructFields& json, ForeignSite& site) {
 
 namespace scrimp::app {
 namespace {
+
+/// The helper may be busy with a check and a reload.
+constexpr std::chrono::seconds busy_helper_longest{30};
 
 /// The helper's response to ActivationVerb::Limit.
 struct ReachedLimit {
@@ -81,8 +87,7 @@ ProxyFiles::ProxyFiles(const Config& config)
       helper_(config.load_balancer_config.rollout.activation_socket) {}
 
 Result<std::string> ProxyFiles::ask(ActivationVerb verb, const std::string& text) const {
-    // The helper may be busy with a check and a reload.
-    auto answer = ask_helper(helper_, std::chrono::seconds{30}, verb, text);
+    auto answer = ask_helper(helper_, busy_helper_longest, verb, text);
     if (!answer) return tl::unexpected(answer.error());
     if (answer->fate != ActivationFate::Done) return fail(std::move(answer->text));
     return std::move(answer->text);
@@ -139,18 +144,23 @@ bool ProxyFiles::rotates_logs() const {
 /// Includes the logs whose size this user may not read.
 std::vector<std::string> ProxyFiles::oversized_logs() const {
     if (!rotates_logs()) return {};
-    std::error_code error;
-    std::vector<std::string> logs;
-    // If logrotate is installed, the operator's rules decide how long the other logs are kept.
+    // Without logrotate, nothing else would limit the logs of the operator's own sites.
     const std::string rules = read_logrotate_rules();
-    if (rules.empty()) logs = engine_->shared_logs(paths_);
-    if (web_.access_log_path == engine_->traits().request_log ||
-        !logrotate_covers(rules, web_.access_log_path))
-        logs.push_back(web_.access_log_path);
-    std::erase_if(logs, [&error](const std::string& log) {
-        if (!log.starts_with("/var/log/")) return true;  // The helper cannot write elsewhere.
+    std::vector<std::string> logs{web_.access_log_path, engine_->error_log(paths_)};
+    if (rules.empty()) std::ranges::move(engine_->shared_logs(paths_), std::back_inserter(logs));
+    const bool is_archived = web_.access_log_path != engine_->traits().request_log &&
+                             logrotate_covers(rules, web_.access_log_path);
+    std::erase_if(logs, [&](const std::string& log) {
+        // The helper cannot write elsewhere.
+        if (!helper_.empty() && !log.starts_with("/var/log/")) return true;
+        std::error_code error;
         const std::uintmax_t size = std::filesystem::file_size(log, error);
-        return error ? error != std::errc::permission_denied : size <= request_log_bytes_max;
+        if (error) return error != std::errc::permission_denied;
+        // The operator wants to keep such a log, so it may use half of the remaining disk space.
+        if (is_archived && log == web_.access_log_path &&
+            size < std::filesystem::space(log, error).available)
+            return true;
+        return size <= request_log_bytes_max;
     });
     return logs;
 }
@@ -158,6 +168,39 @@ std::vector<std::string> ProxyFiles::oversized_logs() const {
 Result<void> ProxyFiles::rotate_logs() const {
     if (oversized_logs().empty()) return {};
     const auto verb = ActivationVerb::Rotate;
+    return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
+}
+
+bool ProxyFiles::diverts_logs() const {
+    return rotates_logs() && !web_.access_log_path.empty() && (!helper_.empty() || geteuid() == 0);
+}
+
+Result<std::vector<DivertedLog>> ProxyFiles::divert_logs() const {
+    if (helper_.empty()) return engine_->divert_logs(paths_, web_.access_log_path);
+    const auto answer = ask_helper(helper_, busy_helper_longest, ActivationVerb::Divert, "");
+    if (!answer) return tl::unexpected(answer.error());
+    if (answer->files.empty()) return fail(answer->text);
+    std::vector<DivertedLog> logs;
+    std::string_view paths = answer->text;
+    for (std::size_t i = 0; i + 1 < answer->files.size(); i += 2)
+        logs.push_back({std::string(take_line(paths)), answer->files[i], answer->files[i + 1]});
+    return logs;
+}
+
+ActivationAnswer ProxyFiles::answer_divert() const {
+    const auto logs = engine_->divert_logs(paths_, web_.access_log_path);
+    // This is usual while the proxy starts, so the helper does not log it as a failure.
+    if (!logs) return {ActivationFate::Done, logs.error().message};
+    ActivationAnswer answer{ActivationFate::Done, ""};
+    for (const DivertedLog& log : *logs) {
+        answer.text += log.path + "\n";
+        answer.files.insert(answer.files.end(), {log.spool, log.file});
+    }
+    return answer;
+}
+
+Result<void> ProxyFiles::restore_logs() const {
+    const auto verb = ActivationVerb::Restore;
     return (helper_.empty() ? answer(verb, "") : ask(verb, "")).map([](const auto&) {});
 }
 
@@ -254,6 +297,10 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
     }
     if (verb == ActivationVerb::Reclaim)
         return engine_->reclaim_memory(web_.http_port).map([] { return std::string(); });
+    if (verb == ActivationVerb::Restore) {
+        engine_->restore_logs(paths_);
+        return "";
+    }
     if (verb != ActivationVerb::Rotate) return fail("access-log was changed; restart scrimplb");
     std::string errors;
     for (const std::string& log : oversized_logs()) {

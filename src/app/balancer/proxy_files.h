@@ -24,6 +24,11 @@ class ProxyFiles {
     /// Whether the proxy writes log files that it does not rotate itself.
     [[nodiscard]] bool rotates_logs() const;
     [[nodiscard]] Result<void> rotate_logs() const;
+    /// Whether divert_logs() can ever succeed.
+    [[nodiscard]] bool diverts_logs() const;
+    /// See Engine::divert_logs() and Engine::restore_logs().
+    [[nodiscard]] Result<std::vector<DivertedLog>> divert_logs() const;
+    [[nodiscard]] Result<void> restore_logs() const;
 
     /// Closes the connections to an upstream, and returns their number.
     [[nodiscard]] Result<std::size_t> disconnect(const Endpoint& upstream) const;
@@ -39,8 +44,11 @@ class ProxyFiles {
     /// See read_firewall().
     [[nodiscard]] Result<admin::FirewallRules> firewall(const admin::FirewallRules& ports) const;
 
-    /// The helper's answer to Sites, Logs, Rotate, Limit, Disconnect, Sweep, Reclaim or Firewall.
+    /// The helper's answer to Sites, Logs, Rotate, Restore, Limit, Disconnect, Sweep, Reclaim or
+    /// Firewall.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
+    /// The helper's answer to Divert. Without files, its text is the reason for the failure.
+    [[nodiscard]] ActivationAnswer answer_divert() const;
 
   private:
     [[nodiscard]] std::vector<std::string> oversized_logs() const;

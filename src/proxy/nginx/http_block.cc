@@ -17,6 +17,16 @@ constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view lifetime_ms = " keepalive_time in ms ";
 constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
+constexpr std::string_view linked_logs = " (and the logs have links)";
+constexpr std::string_view error_log_level = " error_log ";
+
+std::string read_error_level(std::string_view line) {
+    for (const std::string_view level : nginx_error_levels) {
+        if (line.find(std::string(error_log_level).append(level)) != std::string_view::npos)
+            return std::string(level);
+    }
+    return "";
+}
 
 /// A longer time is ignored, so that a forged sentence cannot extend our own limit.
 std::optional<std::chrono::milliseconds> read_lifetime(std::string_view line) {
@@ -45,7 +55,9 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                          .needs_stream_block = has(stream_block),
                          .limits_streams = has(stream_limit),
                          .sizes_variables = has(variables_size),
-                         .short_lifetime = read_lifetime(line)};
+                         .short_lifetime = read_lifetime(line),
+                         .links_logs = has(linked_logs),
+                         .error_level = read_error_level(line)};
     }
     return std::nullopt;
 }
@@ -67,6 +79,8 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.sizes_variables) sentence += variables_size;
     if (http.short_lifetime)
         sentence.append(lifetime_ms).append(std::to_string(http.short_lifetime->count()));
+    if (!http.error_level.empty()) sentence.append(error_log_level).append(http.error_level);
+    if (http.links_logs) sentence += linked_logs;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }
 

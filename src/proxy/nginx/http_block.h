@@ -5,6 +5,7 @@
 // again. The text has the same sentence as a comment.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -18,6 +19,10 @@ namespace scrimp::proxy {
 /// repeats its TLS handshake at this interval.
 inline constexpr std::chrono::seconds nginx_connection_lifetime{10};
 
+/// The levels at which an error log can have a link. A debug log is left to nginx.
+inline constexpr std::array<std::string_view, 7> nginx_error_levels{
+    "info", "notice", "warn", "error", "crit", "alert", "emerg"};
+
 struct NginxHttp {
     bool limits_bodies = false;       ///< client_max_body_size.
     bool sizes_buckets = false;       ///< server_names_hash_bucket_size.
@@ -29,6 +34,9 @@ struct NginxHttp {
     bool sizes_variables = false;  ///< variables_hash_max_size.
     /// keepalive_time, if it is shorter than nginx_connection_lifetime.
     std::optional<std::chrono::milliseconds> short_lifetime{};
+    bool links_logs = false;  ///< The link for the access log exists (proxy/nginx/logs.h).
+    /// The level of the operator's error_log, if the link for that log exists too.
+    std::string error_level{};
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 

@@ -12,6 +12,7 @@
 #include "base/replace.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/upstream_names.h"
@@ -69,11 +70,29 @@ void write_nginx_access(Text& text, const RenderOptions& options) {
         // `access_log off` would also disable the server's reports to the node.
         text.line("access_log syslog:server=unix:/dev/null combined if=0;");
     } else {
+        const bool is_linked = nginx_http(options).links_logs;
+        // nginx still opens the file, which tells the node which nginx to signal.
+        if (is_linked) text.line(fmt::format("{}{}\" scrimp_access if=0;", log_words, path));
         // The buffer saves a system call for each request of a busy site.
-        text.line(fmt::format("{}{}\" scrimp_access buffer=32k flush=100ms;", log_words, path));
+        text.line(fmt::format(
+            "{}{}\" scrimp_access buffer=32k flush=100ms;", log_words,
+            is_linked ? nginx_log_link(options.target_path, nginx_request_link) : path));
     }
+    write_nginx_error_log(text, options);
+}
+
+void write_nginx_error_log(Text& text, const RenderOptions& options) {
     // The error of a single request contains the client's address and the URL.
-    if (path.empty()) text.line("error_log stderr alert;");
+    if (options.access_log_path.empty()) return text.line("error_log stderr alert;");
+    const std::string level = nginx_http(options).error_level;
+    if (level.empty()) return;
+    text.line(fmt::format("error_log \"{}\" {};",
+                          nginx_log_link(options.target_path, nginx_error_link), level));
+}
+
+std::string nginx_log_link(std::string_view target, std::string_view kind) {
+    const std::size_t name = target.rfind('/') + 1;
+    return fmt::format("{}.{}.{}", target.substr(0, name), target.substr(name), kind);
 }
 
 std::string nginx_access_log_in(std::string_view text) {

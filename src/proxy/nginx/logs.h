@@ -31,6 +31,18 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
 /// RenderOptions::access_log_path, no log records the server's requests.
 void write_nginx_access(Text& text, const RenderOptions& options);
 
+/// Writes only the error log of a server block. write_nginx_access() includes it.
+void write_nginx_error_log(Text& text, const RenderOptions& options);
+
+// Once the check has created them, servers write to symbolic links instead of the log files, so
+// that the node can keep nginx away from the disk (app/engines/nginx/log_links.h).
+
+inline constexpr std::string_view nginx_request_link = "requests";
+inline constexpr std::string_view nginx_error_link = "errors";
+
+/// The path of one of these links. `target` is the absolute path of the generated file.
+[[nodiscard]] std::string nginx_log_link(std::string_view target, std::string_view kind);
+
 /// The path of the access log in a rendered text; empty if there is none.
 [[nodiscard]] std::string nginx_access_log_in(std::string_view text);
 

@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include <memory>
 #include <utility>
 
 namespace scrimp::runtime {
@@ -23,5 +24,7 @@ class Descriptor {
   private:
     int number_;
 };
+
+using SharedDescriptor = std::shared_ptr<const Descriptor>;
 
 }  // namespace scrimp::runtime

@@ -6,16 +6,37 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstring>
 #include <utility>
 
+#include "base/assert.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::runtime {
 namespace {
 
 constexpr std::size_t stream_chunk_bytes = std::size_t{64} * 1024;
+
+/// One byte, and room for the files that are passed with it.
+struct FileMessage {
+    explicit FileMessage(char first) : byte(first) {}
+    FileMessage(const FileMessage&) = delete;
+    FileMessage& operator=(const FileMessage&) = delete;
+
+    char byte;
+    iovec part{.iov_base = &byte, .iov_len = 1};
+    alignas(
+        cmsghdr) std::array<char, CMSG_SPACE(UnixStream::passed_files_max * sizeof(int))> room{};
+    msghdr header{.msg_name = nullptr,
+                  .msg_namelen = 0,
+                  .msg_iov = &part,
+                  .msg_iovlen = 1,
+                  .msg_control = room.data(),
+                  .msg_controllen = room.size(),
+                  .msg_flags = 0};
+};
 
 }  // namespace
 
@@ -67,6 +88,40 @@ Result<void> UnixStream::write(std::string_view bytes) {
         bytes.remove_prefix(static_cast<std::size_t>(put));
     }
     return {};
+}
+
+Result<void> UnixStream::write(std::string_view bytes, const std::vector<SharedDescriptor>& files) {
+    if (files.empty()) return write(bytes);
+    SCRIMP_ASSERT(!bytes.empty() && files.size() <= passed_files_max);
+    FileMessage message(bytes.front());
+    message.header.msg_controllen = CMSG_SPACE(files.size() * sizeof(int));
+    cmsghdr* const rights = CMSG_FIRSTHDR(&message.header);
+    rights->cmsg_len = CMSG_LEN(files.size() * sizeof(int));
+    rights->cmsg_level = SOL_SOCKET;
+    rights->cmsg_type = SCM_RIGHTS;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+        const int number = files[i]->number();
+        std::memcpy(CMSG_DATA(rights) + i * sizeof number, &number, sizeof number);
+    }
+    if (auto waited = wait(POLLOUT); !waited) return waited;
+    if (sendmsg(descriptor_, &message.header, MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
+        return fail(std::strerror(errno));
+    return write(bytes.substr(1));
+}
+
+std::vector<SharedDescriptor> UnixStream::receive_files() {
+    std::vector<SharedDescriptor> files;
+    FileMessage message('\0');
+    if (!wait(POLLIN) || recvmsg(descriptor_, &message.header, MSG_PEEK | MSG_CMSG_CLOEXEC) <= 0)
+        return files;
+    const cmsghdr* const rights = CMSG_FIRSTHDR(&message.header);
+    if (rights == nullptr || rights->cmsg_type != SCM_RIGHTS) return files;
+    for (std::size_t at = 0; CMSG_LEN(at) < rights->cmsg_len; at += sizeof(int)) {
+        int number = -1;
+        std::memcpy(&number, CMSG_DATA(rights) + at, sizeof number);
+        files.push_back(std::make_shared<const Descriptor>(number));
+    }
+    return files;
 }
 
 Result<std::string> UnixStream::read_at_most(std::size_t bytes) {

@@ -4,14 +4,18 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
+#include "runtime/host/descriptor.h"
 
 namespace scrimp::runtime {
 
 class UnixStream {
   public:
+    static constexpr std::size_t passed_files_max = 4;
+
     /// Takes ownership of `descriptor`. Reads and writes that are not done at `until` fail.
     UnixStream(int descriptor, Instant until) : descriptor_(descriptor), until_(until) {}
     /// On failure, `error` receives the errno value if connect(2) has failed.
@@ -25,6 +29,11 @@ class UnixStream {
     void set_deadline(Instant until) { until_ = until; }
 
     [[nodiscard]] Result<void> write(std::string_view bytes);
+    /// Like write(), and passes up to passed_files_max open files with the first byte.
+    [[nodiscard]] Result<void> write(std::string_view bytes,
+                                     const std::vector<SharedDescriptor>& files);
+    /// Waits for the next byte, and returns the files that were passed with it. The byte stays.
+    [[nodiscard]] std::vector<SharedDescriptor> receive_files();
     /// Returns `bytes` bytes, or fewer if the stream ends before.
     [[nodiscard]] Result<std::string> read(std::size_t bytes);
     /// Returns the bytes that are available, after waiting for the first; empty at the end of the

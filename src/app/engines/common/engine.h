@@ -20,6 +20,7 @@
 #include "problems/problem.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/view.h"
+#include "runtime/host/descriptor.h"
 #include "runtime/host/log_file.h"
 #include "service/routing/foreign_site.h"
 
@@ -70,6 +71,13 @@ struct ForeignSites {
     std::uint32_t request_capacity = 0;
     /// True if the proxy can use the system's CA directory, and the operator's settings permit it.
     bool allows_ca_directory = false;
+};
+
+/// A log whose lines the proxy writes to a spool in memory instead.
+struct DivertedLog {
+    std::string path;
+    runtime::SharedDescriptor spool;  ///< For a runtime::LogSpool.
+    runtime::SharedDescriptor file;   ///< The file at `path`, open for appending.
 };
 
 /// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
@@ -157,8 +165,15 @@ class Engine {
         const CheckRequest& /*paths*/) const {
         return std::nullopt;
     }
-    /// The files besides `access-log` to which the proxy logs our sites' requests and errors, and
-    /// which it does not rotate itself.
+    /// Makes the proxy write our sites' logs to spools. Needs root. A repeated call only opens the
+    /// files again. After a failure, the proxy writes where it wrote before, or to the log files.
+    [[nodiscard]] virtual Result<std::vector<DivertedLog>> divert_logs(
+        const CheckRequest& /*paths*/, const std::string& /*access_log*/) const {
+        return fail("this proxy writes its logs itself");
+    }
+    /// Makes the proxy write to the log files again. Lines in the spools stay there.
+    virtual void restore_logs(const CheckRequest& /*paths*/) const {}
+    /// The log files of the proxy's main configuration, which it does not rotate itself.
     [[nodiscard]] virtual std::vector<std::string> shared_logs(
         const CheckRequest& /*paths*/) const {
         return {};

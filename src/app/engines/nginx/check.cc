@@ -13,6 +13,7 @@
 #include "app/engines/nginx/accepted.h"
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
+#include "app/engines/nginx/log_links.h"
 #include "app/engines/nginx/shadow.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
@@ -153,16 +154,6 @@ std::string read_whole(const std::string& path) {
     return read_proxy_file(path).value_or("");
 }
 
-/// nginx itself would make a log that everybody can read. Those who read logs are in the group of
-/// their directory, on Debian `adm`.
-void create_log(const std::string& path) {
-    struct stat found{};
-    if (path.empty() || stat(path.c_str(), &found) == 0) return;
-    if (stat(std::filesystem::path(path).parent_path().c_str(), &found) != 0) return;
-    // If this fails, nginx says why.
-    (void)runtime::write_file(path, "", {.mode = 0640, .group = found.st_gid});
-}
-
 /// Says which of the operator's access rules the candidate would lift, and returns whether it may
 /// all the same: an upstream that the present target serves stays in service.
 bool accepts_lifted_rules(const std::string& main, const CheckRequest& request,
@@ -221,7 +212,7 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     }
     const auto main = shadow.build();
     if (!main) return tl::unexpected(main.error());
-    create_log(proxy::nginx_access_log_in(text));
+    prepare_nginx_logs(request, proxy::nginx_access_log_in(text), http);
     std::vector<std::string> argv = {request.program, "-t", "-q", "-c", *main};
     if (!request.prefix.empty()) argv.insert(argv.end(), {"-p", request.prefix});
     const auto judgement = run_nginx(std::move(argv));

@@ -1,7 +1,9 @@
 #include "app/engines/nginx/error_log.h"
 
+#include <algorithm>
 #include <array>
 #include <ctime>
+#include <map>
 
 #include "admin/views/explain.h"
 #include "app/engines/nginx/config.h"
@@ -9,6 +11,7 @@
 #include "base/strings.h"
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/concurrency.h"
+#include "proxy/nginx/http_block.h"
 
 namespace scrimp::app {
 namespace {
@@ -39,6 +42,32 @@ std::string nginx_error_log(const CheckRequest& paths) {
                            if (setting.block.empty()) of_main = path;
                        });
     return of_http.empty() ? of_main : of_http;
+}
+
+bool is_ordinary_log(const std::string& path) {
+    std::error_code ignored;
+    const auto status = std::filesystem::symlink_status(path, ignored);
+    return path.starts_with('/') && !is_symlink(status) && !is_character_file(status);
+}
+
+std::optional<NginxErrorLog> find_single_error_log(const CheckRequest& paths) {
+    std::map<std::string, std::vector<NginxErrorLog>, std::less<>> by_block;
+    const NginxIncludes includes(full_path(paths.main_file()).parent_path(), paths.target);
+    visit_nginx_blocks(paths.main_file(), includes, std::array{std::string_view("error_log")},
+                       [&](const NginxSetting& setting) {
+                           const std::vector<std::string>& words = setting.directive.parameters;
+                           auto& logs = by_block[std::string(setting.block)];
+                           if (words.empty() || words[0] == "stderr") return;
+                           const bool is_file = words[0].find(':') == std::string::npos;
+                           const auto path = std::filesystem::path(paths.prefix) / words[0];
+                           logs.push_back({.path = is_file ? path.string() : "",
+                                           .level = words.size() > 1 ? words[1] : "error"});
+                       });
+    const std::vector<NginxErrorLog>& logs = by_block[by_block.contains("http") ? "http" : ""];
+    if (logs.size() != 1 || !is_ordinary_log(logs[0].path) ||
+        std::ranges::count(proxy::nginx_error_levels, logs[0].level) == 0)
+        return std::nullopt;
+    return logs[0];
 }
 
 std::vector<std::string> nginx_shared_logs(const CheckRequest& paths) {

@@ -11,6 +11,18 @@ namespace scrimp::app {
 /// The file that has the errors of our servers.
 [[nodiscard]] std::string nginx_error_log(const CheckRequest& paths);
 
+/// Returns false for a symbolic link, a device, or a name such as `stderr` or `syslog:…`.
+[[nodiscard]] bool is_ordinary_log(const std::string& path);
+
+struct NginxErrorLog {
+    std::string path;
+    std::string level;  ///< One of proxy::nginx_error_levels.
+};
+
+/// The error log that our servers inherit, if it is one ordinary file. A copy on standard error is
+/// ignored. Other destinations, such as syslog, are left to nginx.
+[[nodiscard]] std::optional<NginxErrorLog> find_single_error_log(const CheckRequest& paths);
+
 /// See Engine::shared_logs(). These are the logs of the main, http and stream blocks.
 [[nodiscard]] std::vector<std::string> nginx_shared_logs(const CheckRequest& paths);
 

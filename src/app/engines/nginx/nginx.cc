@@ -11,6 +11,7 @@
 #include "app/engines/nginx/connection_limit.h"
 #include "app/engines/nginx/doctor.h"
 #include "app/engines/nginx/error_log.h"
+#include "app/engines/nginx/log_links.h"
 #include "app/engines/nginx/setup.h"
 #include "app/engines/nginx/sites.h"
 #include "app/engines/nginx/workers.h"
@@ -144,6 +145,13 @@ class NginxEngine final : public Engine {
     std::optional<Problem> find_reached_limit(const CheckRequest& paths) const override {
         return find_reached_nginx_limit(paths);
     }
+
+    Result<std::vector<DivertedLog>> divert_logs(const CheckRequest& paths,
+                                                 const std::string& access_log) const override {
+        return divert_nginx_logs(paths, access_log);
+    }
+
+    void restore_logs(const CheckRequest& paths) const override { restore_nginx_logs(paths); }
 
     std::vector<std::string> shared_logs(const CheckRequest& paths) const override {
         return nginx_shared_logs(paths);

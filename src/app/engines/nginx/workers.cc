@@ -1,5 +1,6 @@
 #include "app/engines/nginx/workers.h"
 
+#include <sys/stat.h>
 #include <sys/types.h>
 #include <unistd.h>
 
@@ -114,6 +115,27 @@ proxy::OldWorkers count_generations(pid_t master, std::vector<WorkerProcess> wor
 }
 
 }  // namespace
+
+std::vector<pid_t> find_nginx_masters(const std::string& path) {
+    std::vector<pid_t> masters;
+    struct stat wanted{};
+    if (stat(path.c_str(), &wanted) != 0) return masters;
+    for (const fs::path& folder : find_local_processes("nginx", NameMatch::Prefix)) {
+        const pid_t id = read_worker(folder).id;
+        if (!is_master(id)) continue;
+        std::error_code error;
+        for (fs::directory_iterator file(folder / "fd", error), end; file != end;
+             file.increment(error)) {
+            struct stat found{};
+            if (stat(file->path().c_str(), &found) != 0 || found.st_dev != wanted.st_dev ||
+                found.st_ino != wanted.st_ino)
+                continue;
+            masters.push_back(id);
+            break;
+        }
+    }
+    return masters;
+}
 
 proxy::OldWorkers count_old_nginx_workers(std::uint16_t port) {
     const auto old = find_old_workers();

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "app/engines/common/engine.h"
 #include "base/time.h"
@@ -22,6 +23,9 @@ namespace scrimp::app {
 /// holds the port, counts those of every nginx on this host. If nothing listens there, our nginx
 /// does not serve yet, and the count is 0.
 [[nodiscard]] proxy::OldWorkers count_old_nginx_workers(std::uint16_t port);
+
+/// Returns the nginx masters that have the file at `path` open, as far as this user may see them.
+[[nodiscard]] std::vector<pid_t> find_nginx_masters(const std::string& path);
 
 /// See Engine::reclaim_memory().
 [[nodiscard]] Result<void> end_oldest_nginx_workers(std::uint16_t port);
