@@ -14,6 +14,7 @@
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
+#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
@@ -185,6 +186,7 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
     write_listener(text, settings, " default_server");
     write_header_size(text, settings);
     text.line("access_log off;");
+    if (nginx_http(options).links_logs) write_nginx_error_log(text, options);
     text.open("location /");
     write_unknown_origin(text);
     text.line("return 444;");
@@ -194,6 +196,7 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
     write_listener(text, settings, "");
     write_header_size(text, settings);
     text.line("access_log off;");
+    if (nginx_http(options).links_logs) write_nginx_error_log(text, options);
     write_cache_probe_server(text);
     text.close();
     for (std::size_t i = 0; i < table.routes.size(); ++i) {

@@ -13,6 +13,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -58,6 +59,7 @@ class StreamWriter {
                       route_.upstreams, {.failures_max = nginx_failures_max});
         text_.close();
         text_.open("server");
+        if (nginx_http(render_).links_logs) write_nginx_error_log(text_, render_);
         if (passes_tls(route_.application)) {
             write_nginx_inner_listen(text_, inner, "");
         } else {
@@ -112,6 +114,7 @@ void write_sorting_by_name(Text& text, const RenderOptions& options, std::uint16
     }
     text.close();
     text.open("server");
+    if (nginx_http(options).links_logs) write_nginx_error_log(text, options);
     write_nginx_stream_listen(text, options, port, false);
     text.line("ssl_preread on;");
     text.line("proxy_protocol on;");

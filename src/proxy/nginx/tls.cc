@@ -16,6 +16,7 @@
 #include "proxy/generator/shared_certificates.h"
 #include "proxy/nginx/comments.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/logs.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 
@@ -442,6 +443,7 @@ void NginxTls::write_rejecting_server(Text& text, const Names& names) const {
     // These settings apply to a handshake until nginx knows the requested name.
     write_tls_profile(text, options_, session_cache_);
     text.line("access_log off;");
+    if (nginx_http(options_).links_logs) write_nginx_error_log(text, options_);
     // After a handshake for a known name, a request can still name an unknown one. Without this
     // line nginx would serve its own files.
     text.line("return 421;");
