@@ -14,8 +14,9 @@ namespace scrimp::runtime {
 
 class LogSpool {
   public:
-    /// A batch has whole lines, unless a single line is longer than this.
-    static constexpr std::int64_t batch_bytes_max = 128 << 10;
+    /// A batch has whole lines, unless a single line is longer than this. A larger batch would be
+    /// allocated with mmap, and cost a page fault for each of its pages.
+    static constexpr std::int64_t batch_bytes_max = 112 << 10;
 
     struct Batch {
         std::string lines{};
