@@ -21,7 +21,7 @@ from harness.socket_client import ask
 from harness.wait import wait_until
 
 SHOP, GONE, ADMIN = (f"{name}.scrimp.test" for name in ("shop", "gone", "admin"))
-HASH = "$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
+HASH = "$apr1$scrimplb$kbHASNkRv2hyWKDlCDk861"
 LONG = "x" * 6000
 CLONE_NEWNS = 0x20000
 

@@ -176,8 +176,7 @@ void LogRelay::count_lost(std::uint64_t lines, const std::string& cause) {
     if (lines == 0) return;
     lost_lines_ += lines;
     loss_ = Problem{&problems::disk_failing, "the proxy's logs",
-                    "Log lines are lost (" + std::to_string(lost_lines_) + " so far), because " +
-                        as_sentence(cause),
+                    "Log lines are lost, because " + as_sentence(cause),
                     "Check the disk with `df -h` and `dmesg`."};
     const Instant now = runtime::now();
     if (now >= loss_ends_at_) runtime::log_warning(loss_->text());

@@ -64,7 +64,7 @@ std::optional<NginxErrorLog> find_single_error_log(const CheckRequest& paths) {
                                            .level = words.size() > 1 ? words[1] : "error"});
                        });
     const std::vector<NginxErrorLog>& logs = by_block[by_block.contains("http") ? "http" : ""];
-    if (logs.size() != 1 || !is_ordinary_log(logs[0].path) ||
+    if (logs.size() != 1 || by_block.contains("stream") || !is_ordinary_log(logs[0].path) ||
         std::ranges::count(proxy::nginx_error_levels, logs[0].level) == 0)
         return std::nullopt;
     return logs[0];

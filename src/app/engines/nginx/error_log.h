@@ -20,7 +20,7 @@ struct NginxErrorLog {
 };
 
 /// The error log that our servers inherit, if it is one ordinary file. A copy on standard error is
-/// ignored. Other destinations, such as syslog, are left to nginx.
+/// ignored. Other destinations, such as syslog or a log of the stream block, are left to nginx.
 [[nodiscard]] std::optional<NginxErrorLog> find_single_error_log(const CheckRequest& paths);
 
 /// See Engine::shared_logs(). These are the logs of the main, http and stream blocks.
