@@ -181,7 +181,7 @@ void write_password_server(Text& text, const RenderOptions& options,
     text.line("real_ip_header X-Real-IP;");
     write_header_size(text, options);
     text.line("access_log off;");
-    if (options.access_log_path.empty()) text.line("error_log stderr alert;");
+    write_nginx_error_log(text, options);
     text.line("root /dev/null;");
     text.line("limit_req_status 429;");
     text.line("limit_req_log_level info;");
