@@ -190,6 +190,13 @@ class DefaultShare(IsolationCase):
 
 @unittest.skipUnless(ENGINE == "nginx", "these mechanisms exist only in nginx")
 class Nginx(IsolationCase):
+    def test_the_paths_of_an_application_have_one_share(self):
+        self.serve(**{"path-options": [{"path": "/api", "body-limit": "1m"},
+                                       {"path": "/media", "read-timeout": "5m"}]})
+        self.fill(DYNAMIC_SHARE)
+        self.assertEqual([self.cluster.get(SHOP, path).status for path in ("/", "/api", "/media")],
+                         [503] * 3)
+
     def abandon_http2_uploads(self, overflow):
         for _ in range(6):
             uploads = Uploads(self.cluster.nginx.chain, SHOP, self.cluster.nginx.https_port)
