@@ -32,8 +32,12 @@ namespace {
 std::vector<std::size_t> main_routes(const service::RoutingTable& table) {
     const auto identity = [&table](std::size_t index) {
         const service::Route& route = table.routes[index];
-        return std::tie(route.application.name, route.application.listen_port, route.upstreams,
-                        route.application.options->application_socket);
+        // A text that is read back has neither the members' names nor all weights.
+        std::vector<Endpoint> backends;
+        backends.reserve(route.upstreams.size());
+        for (const service::Upstream& each : route.upstreams) backends.push_back(each.endpoint);
+        return std::tuple(route.application.name.text(), route.application.listen_port,
+                          std::move(backends), route.application.options->application_socket);
     };
     const auto path_size = [&table](std::size_t index) {
         return service::paths_of(table.routes[index].application).front().size();
