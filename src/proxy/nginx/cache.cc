@@ -9,7 +9,6 @@
 #include "base/lines.h"
 #include "proxy/nginx/cache_probe.h"
 #include "proxy/nginx/error_pages.h"
-#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
@@ -187,8 +186,6 @@ void write_unknown_origin(Text& text) {
 }
 
 void write_cache_settings(Text& text, const RenderOptions& options) {
-    // With the cache's variables, nginx would warn about its default size.
-    if (!nginx_http(options).sizes_variables) text.line("variables_hash_max_size 8192;");
     write_zone(text, options);
     write_nginx_variable(text, "scrimp_cache_since", "");
     text.line(request_maps);
