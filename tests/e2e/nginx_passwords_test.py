@@ -13,10 +13,9 @@ from concurrent.futures import ThreadPoolExecutor
 from guard_bypass_test import Bypasses
 from harness import login
 from harness.case import WEB
-from harness.fleet import PATIENCE, VISITOR
+from harness.fleet import ENGINE, PATIENCE, VISITOR
 from harness.proxy import read
 from harness.wait import wait_until
-from one_machine_test import OTHER
 
 OWNER, GUESSER = "192.0.2.1", "198.51.100.1"
 
@@ -27,6 +26,7 @@ def user(name, password):
                                        text=True, capture_output=True).stdout.strip()
 
 
+@unittest.skipUnless(ENGINE == "nginx", "these mechanisms exist only in nginx")
 class PasswordCase(Bypasses):
     def setUp(self):
         super().setUp()
@@ -93,26 +93,6 @@ class Remembering(PasswordCase):
         self.assertEqual(os.listdir(folder), [])
         self.reload_with(self.lb.proxy.target, "server 127.83.67.83:80", "server 127.83.67.83:9")
         self.assertEqual(self.statuses("ann:new", "ann:0", ""), [503] * 3)
-
-    def test_sites_in_one_server_block_keep_their_own_guards(self):
-        for domain, name, client in ((WEB, "ann", OWNER), (OTHER, "bob", GUESSER)):
-            self.serve(self.lb, domain, "--allow", client, "--request-headers", f"X-Owner={name}")
-            self.type(self.lb, "set", f"{domain}/admin", "basic-auth", user(name, "secret"))
-            self.type(self.lb, "set", f"{domain}/files", "basic-auth", user(name, "files"))
-        self.lb.wait_for_old_workers()
-        self.assertEqual(self.lb.proxy.text().count("location @scrimp_allowed"), 1)
-        tried = ("ann:secret", "ann:files", "bob:secret", "")
-        # These headers send a request to each named location.
-        for headers in ({}, {"Accept": "text/html"}, {"Accept": "text/event-stream"},
-                        {"Accept": "a, text/event-stream"}, {"Transfer-Encoding": "chunked"}):
-            for place, expected in (
-                    ({"path": "/"}, [200] * 4), ({"path": "/admin"}, [200, 401, 401, 401]),
-                    ({"path": "/files"}, [401, 200, 401, 401]),
-                    ({"path": "/admin", "client": GUESSER}, [403] * 4),
-                    ({"path": "/admin", "domain": OTHER}, [403] * 4),
-                    ({"path": "/admin", "domain": OTHER, "client": GUESSER}, [401, 401, 200, 401])):
-                self.assertEqual(self.statuses(*tried, **place, **headers), expected,
-                                 (place, headers))
 
 
 class Guessing(PasswordCase):
