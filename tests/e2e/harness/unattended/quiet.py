@@ -28,8 +28,10 @@ def _activity(world: World) -> dict[str, str]:
                            "--unix-socket /run/scrimplb/admin.sock http://localhost/metrics")
     counters = dict(re.findall(r"^(scrimplb_proxy_(?:reloads|patches)_total) (.*)", metrics, re.M))
     assert counters, metrics
+    # nginx's cache loader exits by itself after a minute.
+    pattern = "--full '^nginx: worker'" if ENGINE == "nginx" else f"--exact {ENGINE}"
     return {**counters,
-            "the proxy's newest process": balancer.run(f"pgrep --newest --exact {ENGINE}"),
+            "the proxy's newest process": balancer.run(f"pgrep --newest {pattern}"),
             # The helper may exit when it is idle, so only its failures count.
             "the helper's failures": balancer.run(
                 "journalctl --quiet --lines=1 --priority=warning UNIT=scrimplb-activate.service"),
