@@ -182,8 +182,9 @@ class Candidates(ClusterCase):
         self.start("one")
         folder = os.path.dirname(self.cluster.nginx.target)
         self.assertEqual(sorted(os.listdir(folder)), [
-            ".scrimplb.conf.accepted", ".scrimplb.conf.last-good", ".scrimplb.conf.main",
-            "scrimplb.conf"])
+            ".scrimplb.conf.accepted", ".scrimplb.conf.errors", ".scrimplb.conf.errors.direct",
+            ".scrimplb.conf.last-good", ".scrimplb.conf.main", ".scrimplb.conf.requests",
+            ".scrimplb.conf.requests.direct", "scrimplb.conf"])
 
 
 @unittest.skipUnless(has_ipv6(), "this machine has no ::1")
