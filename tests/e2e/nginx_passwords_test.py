@@ -91,7 +91,7 @@ class Remembering(PasswordCase):
         self.assertEqual(self.statuses("ann:secret", *wrong, "", "ann:secret"),
                          [200, *[401] * 7, 200])
         self.assertEqual(os.listdir(folder), [])
-        self.reload_with(self.lb.proxy.target, "server 127.83.67.83:80", "server 127.83.67.83:9")
+        self.reload_with(self.lb.proxy.target, ":28783 max_fails", ":9 max_fails")
         self.assertEqual(self.statuses("ann:new", "ann:0", ""), [503] * 3)
 
 
@@ -115,8 +115,8 @@ class Guessing(PasswordCase):
         self.assertEqual({(each.status, each.headers.get("retry-after")) for each in responses()},
                          {(401, None), (429, "10")})
         with ThreadPoolExecutor(50) as pool:
-            page = pool.map(lambda _: self.get("ann:secret", Cookie="session=ann").status, range(50))
-        self.assertEqual(set(page), {200})
+            page = pool.map(lambda _: self.get("ann:secret", Cookie="session=ann"), range(50))
+        self.assertEqual({response.status for response in page}, {200})
         self.assertLess(len(responses()), len(guesses))
 
 

@@ -38,10 +38,10 @@ int queue_length(int per_minute) {
     return std::min(64, per_minute / 2);
 }
 
+/// The server needs its own socket. On a shared port, a worker with an older configuration could
+/// accept a check during a reload. The address differs for each nginx on the machine.
 std::string password_server_address(const RenderOptions& options) {
-    // nginx listens on all addresses of this port anyway.
-    return fmt::format("127.83.67.83:{}",
-                       options.http_port != 0 ? options.http_port : options.https_port);
+    return fmt::format("127.86.{}.{}:28783", options.https_port / 256, options.https_port % 256);
 }
 
 constexpr std::string_view password_maps = R"nginx(# A request without a user name needs no hash.
