@@ -1,4 +1,3 @@
-#include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 
 #include <gtest/gtest.h>

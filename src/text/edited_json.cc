@@ -104,7 +104,8 @@ std::size_t valid_prefix_size(std::string_view text, const JsonLimits& limits) {
     for (std::size_t step = std::bit_floor(text.size()); step > 0; step /= 2) {
         if (valid + step > text.size()) continue;
         boost::system::error_code error;
-        EditedJsonParser(limits).write_some(true, text.data(), valid + step, error);
+        const std::string_view prefix = text.substr(0, valid + step);
+        EditedJsonParser(limits).write_some(true, prefix.data(), prefix.size(), error);
         if (!error) valid += step;
     }
     return valid;

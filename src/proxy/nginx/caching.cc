@@ -56,9 +56,10 @@ void write_response_headers(Text& text, std::string_view module, const service::
     // Without `always`, nginx adds a header only to successful responses and redirects.
     for (const auto& [name, value] : headers.lifetimes) {
         text.line(fmt::format("{}_hide_header {};", module, name));
-        if (!is_fallback)
+        if (!is_fallback) {
             text.line(fmt::format("add_header {} {};", name,
                                   nginx_quoted(values.refer_to_header(value))));
+        }
     }
     if (rewrites_cache_control(options)) {
         text.line(fmt::format("{}_hide_header Cache-Control;", module));

@@ -254,9 +254,10 @@ class PlaceWriter {
 
     void apart(Traffic traffic) {
         text_.open(fmt::format("location {}{}", location_for(traffic), suffix_for(traffic)));
-        if (traffic == Traffic::Uploads && has_large_buffer())
+        if (traffic == Traffic::Uploads && has_large_buffer()) {
             write_large_upload_buffer(text_, place_.options,
                                       std::string(nginx_other_uploads) + forwarding_suffix_);
+        }
         if (traffic == Traffic::Uploads && options_.concurrency_limit)
             write_divided_upload_buffer(text_, *options_.concurrency_limit);
         proxying(traffic);

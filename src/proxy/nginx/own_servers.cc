@@ -84,9 +84,10 @@ void write_site_maps(Text& text, std::span<const NginxOwnServer> servers) {
         for (const auto& [domains, entries] : server.sites) {
             for (std::size_t i = 0; i < entries.size(); ++i) {
                 auto& lines = lines_by_variable[NginxSiteValues::variable(server.paths->port, i)];
-                for (const service::Domain* domain : domains)
+                for (const service::Domain* domain : domains) {
                     lines.push_back(
                         fmt::format("{} {}", nginx_map_key(domain->text()), entries[i]));
+                }
             }
         }
     }

@@ -98,8 +98,8 @@ TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
 }
 
 TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets) {
-    for (const NginxHttp http : {NginxHttp{}, NginxHttp{.limits_bodies = true},
-                                 NginxHttp{.limits_bodies = true, .sizes_buckets = true}}) {
+    for (const NginxHttp& http : {NginxHttp{}, NginxHttp{.limits_bodies = true},
+                                  NginxHttp{.limits_bodies = true, .sizes_buckets = true}}) {
         RenderOptions with = options();
         with.learned = nginx_http_sentence(http);
         const service::RoutingTable few = {
