@@ -151,7 +151,8 @@ class ManyCertificates(CertificatesCase):
         self.wait_shown()
         self.cluster.wait_quiet()
         self.assertTrue(has_form(True))
-        self.assertEqual(self.target().count(b"ssl_password_file"), len(kinds))
+        # The two kinds with an allow list differ only in a value, and share a server too.
+        self.assertEqual(self.target().count(b"ssl_password_file"), len(kinds) - 1)
         with client.open(sites[6], port) as nameless:
             nameless.sendall(b"GET / HTTP/1.0\r\n\r\n")
             self.assertIn(b" 421 ", nameless.recv(100))
