@@ -98,6 +98,8 @@ class LogRelay(ClusterCase):
         self.addCleanup(os.close, pipe)
         os.write(pipe, b"\n" * fcntl.fcntl(pipe, fcntl.F_SETPIPE_SZ, 4096))
         os.rename(f"{log}.pipe", log)
+        # nginx's master would hang when it opens the pipe again, and then leave its workers behind.
+        self.addCleanup(log.unlink, missing_ok=True)
         return pipe
 
     def test_every_line_arrives_once_during_a_restart_and_errors_keep_their_form(self):
