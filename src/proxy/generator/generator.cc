@@ -37,14 +37,14 @@ namespace {
 /// 64 bits are enough: only somebody who writes both contents could make them collide.
 constexpr std::size_t extra_file_digits = 16;
 
+}  // namespace
+
 std::string dot_file_beside(std::string_view target, std::string_view suffix) {
     const auto slash = target.rfind('/');
     const std::size_t name_at = slash == std::string_view::npos ? 0 : slash + 1;
     return std::string(target.substr(0, name_at)) + "." + std::string(target.substr(name_at)) +
            std::string(suffix);
 }
-
-}  // namespace
 
 std::string candidate_path(std::string_view target) {
     return dot_file_beside(target, ".candidate");

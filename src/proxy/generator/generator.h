@@ -307,6 +307,8 @@ struct Generator {
 [[nodiscard]] std::string extra_file_path(std::string_view target, const ExtraFile& extra_file);
 /// The common beginning of these paths.
 [[nodiscard]] std::string extra_file_prefix(std::string_view target);
+/// Returns the path of the hidden file ".NAME" plus `suffix` in the target's folder.
+[[nodiscard]] std::string dot_file_beside(std::string_view target, std::string_view suffix);
 
 /// Replaces every placeholder, also inside a word.
 [[nodiscard]] Command fill_placeholders(Command command, std::string_view candidate,

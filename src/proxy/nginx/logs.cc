@@ -91,8 +91,7 @@ void write_nginx_error_log(Text& text, const RenderOptions& options) {
 }
 
 std::string nginx_log_link(std::string_view target, std::string_view kind) {
-    const std::size_t name = target.rfind('/') + 1;
-    return fmt::format("{}.{}.{}", target.substr(0, name), target.substr(name), kind);
+    return dot_file_beside(target, fmt::format(".{}", kind));
 }
 
 std::string nginx_access_log_in(std::string_view text) {
