@@ -315,15 +315,21 @@ TEST(NginxTls, takes_a_busy_certificate_out_of_a_server_for_equal_options) {
                        "c.example /state/c.pem"}));
 }
 
-TEST(NginxTls, verifies_a_text_by_its_own_busy_certificates) {
+/// The certificates a and b, at the paths that a verified text must name.
+RenderOptions options_with_stored_copies() {
     std::vector<Certificate> all = {named("a", 9, {"a.example"}), named("b", 9, {"b.example"})};
     for (Certificate& each : all) {
         each.encrypted_copy = std::string(certificate_digits, each.name.front());
-        ASSERT_TRUE(place_in("/state", each));
+        EXPECT_TRUE(place_in("/state", each));
     }
     RenderOptions options = options_with(all);
     options.target_path = "/lb/a.conf";
     options.certificate_copies = "/state";
+    return options;
+}
+
+TEST(NginxTls, verifies_a_text_by_its_own_busy_certificates) {
+    RenderOptions options = options_with_stored_copies();
     options.busy_certificates = {"b"};
     const auto table = with_own_servers(table_of({{443, "a.example"}, {443, "b.example"}}));
     std::string text = render_nginx(table, options)->text;
@@ -361,14 +367,7 @@ TEST(NginxTls, forwards_from_a_server_only_if_a_site_can_receive_its_requests) {
 }
 
 TEST(NginxTls, caches_the_certificates_of_a_shared_server_where_nginx_can) {
-    std::vector<Certificate> all = {named("a", 9, {"a.example"}), named("b", 9, {"b.example"})};
-    for (Certificate& each : all) {
-        each.encrypted_copy = std::string(certificate_digits, each.name.front());
-        ASSERT_TRUE(place_in("/state", each));
-    }
-    RenderOptions options = options_with(all);
-    options.target_path = "/lb/a.conf";
-    options.certificate_copies = "/state";
+    RenderOptions options = options_with_stored_copies();
     for (const auto& [version, caches] : {std::pair(1'027'003U, false), {1'027'004U, true}}) {
         options.proxy_version = version;
         const std::string text =
