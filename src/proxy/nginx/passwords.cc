@@ -185,11 +185,13 @@ void write_password_server(Text& text, const RenderOptions& options,
     text.line("root /dev/null;");
     text.line("limit_req_status 429;");
     text.line("limit_req_log_level info;");
-    // The operator's http block may have other values. Its error page could turn 401 into 200.
+    // The operator's http block may have other values.
     text.line("satisfy all;");
     text.line("limit_req_dry_run off;");
     text.line("proxy_cache off;");
     text.line("proxy_intercept_errors off;");
+    // Status 497 never occurs here. The directive only keeps the server from inheriting the
+    // operator's error pages, which could turn 401 into 200.
     text.line("error_page 497 = @scrimp_slow_lane;");
     write_stages(text, options, costs);
     text.close();
