@@ -149,7 +149,7 @@ class FullStateDirectory(FleetCase):
         balancer = self.balancer()
         guarded = site(basic_auth=[USER])
         backend = self.backend("b1", guarded)
-        backend.must("reload")
+        balancer.wait_answer(401)
         self.fill_disk(balancer)
         self.backend("b2", guarded)
         balancer.wait_status(DEGRADED, "members.json", "No space left on device")
