@@ -9,6 +9,7 @@
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/logs.h"
+#include "proxy/nginx/loopback.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
 
@@ -36,12 +37,6 @@ int hashes_per_minute(int cost) {
 /// Each waiting check holds connections, so a queue has at most 64, or those of 30 seconds.
 int queue_length(int per_minute) {
     return std::min(64, per_minute / 2);
-}
-
-/// The server needs its own socket. On a shared port, a worker with an older configuration could
-/// accept a check during a reload. The address differs for each nginx on the machine.
-std::string password_server_address(const RenderOptions& options) {
-    return fmt::format("127.86.{}.{}:28783", options.https_port / 256, options.https_port % 256);
 }
 
 constexpr std::string_view password_maps = R"nginx(# A request without a user name needs no hash.
@@ -165,17 +160,12 @@ void write_password_server(Text& text, const RenderOptions& options,
     text.line(fmt::format(
         "proxy_cache_path {} keys_zone=scrimp_passwords:1m inactive=1d use_temp_path=off;",
         nginx_quoted(nginx_cache_files(options).directory + "-passwords")));
-    text.open("upstream scrimp-passwords");
-    // Each entry allows a try. A worker that is shutting down may close a new connection.
-    for (int tries = 0; tries < 3; ++tries)
-        text.line(fmt::format("server {} max_fails=0;", password_server_address(options)));
-    text.line("keepalive 16;");
-    text.close();
+    write_loopback_upstream(text, "scrimp-passwords", options, NginxLoopback::Passwords);
     text.line(password_maps);
     for (const int cost : costs) write_cost_zones(text, cost);
     text.line("# This server checks passwords, and slows down guesses.");
     text.open("server");
-    text.line(fmt::format("listen {};", password_server_address(options)));
+    text.line(fmt::format("listen {};", nginx_loopback_address(options, NginxLoopback::Passwords)));
     text.line("server_name _passwords;");
     text.line("set_real_ip_from 127.0.0.0/8;");
     text.line("real_ip_header X-Real-IP;");
