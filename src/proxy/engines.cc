@@ -21,6 +21,7 @@
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stream.h"
+#include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/verify.h"
 
 namespace scrimp::proxy {

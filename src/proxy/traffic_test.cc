@@ -10,6 +10,7 @@
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
+#include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/verify.h"
 
 namespace scrimp::proxy {

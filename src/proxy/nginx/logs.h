@@ -66,6 +66,4 @@ void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_v
 void write_nginx_site(Text& text, const RenderOptions& options, std::string_view site,
                       std::string_view application = {});
 
-[[nodiscard]] TrafficSource nginx_traffic();
-
 }  // namespace scrimp::proxy

@@ -1,0 +1,94 @@
+#include "proxy/nginx/traffic_reader.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+
+#include "proxy/generator/traffic.h"
+#include "proxy/nginx/servers.h"
+#include "proxy/nginx/upstream_names.h"
+#include "text/url.h"
+
+namespace scrimp::proxy {
+namespace {
+
+constexpr std::string_view log_tag = "scrimp: ";
+
+/// Takes the text before the next `end`, and drops both.
+std::string_view take_value(std::string_view& text, std::string_view end) {
+    const std::size_t at = text.find(end);
+    const std::string_view taken = text.substr(0, at);
+    text.remove_prefix(at == std::string_view::npos ? text.size() : at + end.size());
+    return taken;
+}
+
+/// Takes the value of the next attempt: "A, B : C" has three.
+std::string_view take_attempt(std::string_view& values) {
+    const std::size_t comma = values.find(", ");
+    const std::size_t colon = values.find(" : ");
+    return take_value(values, comma < colon ? ", " : " : ");
+}
+
+template <class Number>
+std::optional<Number> number_of(std::string_view text) {
+    Number number{};
+    const auto read = std::from_chars(text.begin(), text.end(), number);
+    if (read.ec != std::errc() || read.ptr != text.end()) return std::nullopt;
+    return number;
+}
+
+/// `scale`: how many requests it stands for.
+ServedRequests served_with(std::uint32_t scale, std::string_view status,
+                           std::optional<double> latency) {
+    const bool is_error = number_of<unsigned>(status).value_or(0) >= 500;
+    return {.requests = scale, .errors = is_error ? scale : 0U, .latency = latency};
+}
+
+class NginxTrafficReader final : public TrafficReader {
+  public:
+    void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        const std::size_t begin = text.find(log_tag);
+        if (begin == std::string_view::npos) return;
+        text.remove_prefix(begin + log_tag.size());
+        const std::uint32_t scale = std::clamp(
+            number_of<std::uint32_t>(take_value(text, "|")).value_or(0), 0U, sample_scale);
+        if (scale == 0) return;
+        if (scale > 1) traffic.note_sample(now);
+        std::string_view site = take_value(text, "|");
+        take_scheme(site);
+        const std::string_view status = take_value(text, "|");
+        std::string_view endpoints = take_value(text, "|");
+        std::string_view statuses = take_value(text, "|");
+        std::string_view latencies = take_value(text, "|");
+        const auto bytes = number_of<std::uint64_t>(take_value(text, "|"));
+        const std::string_view cache = text;
+        std::optional<double> latency;
+        while (!endpoints.empty()) {
+            const std::string_view endpoint = take_attempt(endpoints);
+            latency = number_of<double>(take_attempt(latencies));
+            const std::string_view attempt = take_attempt(statuses);
+            if (endpoint.starts_with(nginx_inner_network)) continue;
+            traffic.add(now, site, endpoint, served_with(scale, attempt, latency));
+            traffic.observe(now, site, endpoint,
+                            outcome_of_status(number_of<unsigned>(attempt).value_or(0)));
+        }
+        if (cache == nginx_origin_word) return;
+        ServedRequests served = served_with(scale, status, latency);
+        served.cached = cache.empty() || cache == "MISS" || cache == "EXPIRED" ? 0 : scale;
+        served.client_errors = status.starts_with('4') ? scale : 0;
+        served.bytes = scale * bytes.value_or(0);
+        traffic.add(now, site, served);
+    }
+};
+
+}  // namespace
+
+TrafficSource nginx_traffic() {
+    return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new NginxTrafficReader); },
+            .names = nginx_upstream_names,
+            .is_default = true};
+}
+
+}  // namespace scrimp::proxy
