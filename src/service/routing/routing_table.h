@@ -38,6 +38,8 @@ struct LoginTls {
 struct RouteCache {
     /// Part of the key of every copy, so a new epoch hides all older copies. Zero means no cache.
     std::uint64_t epoch = 0;
+    /// Numbers the storage of the copies. No two routes have the same slot.
+    std::uint32_t slot = 0;
     bool is_failing = false;  ///< No backend is healthy, so a request for a copy does not wait.
     bool is_offline = false;  ///< There is no backend at all.
     friend auto operator<=>(const RouteCache&, const RouteCache&) = default;

@@ -9,6 +9,7 @@
 // Cost: none without cached routes, otherwise O(n log n) of the announced applications.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -27,6 +28,10 @@ namespace scrimp::service {
 [[nodiscard]] bool wants_cache(const Options& options);
 /// Returns true if the application asks for a cache, forwards HTTP, and has no guard.
 [[nodiscard]] bool is_cacheable(const Application& application);
+
+/// A copy is fresh for at most this time, unless it is `immutable` or `cache-lifetime` is longer.
+/// A restarted application's new pages therefore appear even if nobody has noticed the restart.
+inline constexpr std::chrono::seconds cache_lifetime_max{30};
 
 /// The proxy begins to delete copies at twice this size.
 inline constexpr std::uint64_t cache_free_megabytes_min = 100;
