@@ -56,12 +56,12 @@ void CacheSpaceWatch::check() {
         timer_.arm(runtime::now() + space_check_interval);
         const bool was_reported = static_cast<bool>(std::exchange(problem_, {}));
         if (is_full && !*is_full) return;
-        problem_ = {&problems::disk_failing, paths_.directory,
-                    fmt::format("The disk with {} is nearly full. {}", paths_.directory,
-                                is_full ? "The cache stores nothing."
-                                        : "The cache cannot be paused: " + is_full.error().message),
-                    fmt::format("Free at least {} MB on that disk.",
-                                2 * service::cache_free_megabytes_min)};
+        problem_ = {
+            &problems::disk_failing, paths_.directory,
+            fmt::format("The disk with {} is nearly full. {}", paths_.directory,
+                        is_full ? "The cache stores nothing."
+                                : "The cache cannot be paused: " + is_full.error().message),
+            fmt::format("Free at least {} MB on that disk.", service::cache_free_megabytes_min)};
         if (!was_reported) runtime::log_warning(problem_.text());
     };
     files_.run([paths = paths_] { return pause_if_full(paths); }, take);

@@ -1,152 +1,241 @@
 #include "proxy/nginx/cache.h"
 
 #include <algorithm>
-#include <span>
+#include <bit>
+#include <chrono>
+#include <set>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
-#include "base/lines.h"
-#include "proxy/nginx/cache_probe.h"
+#include "base/strings.h"
+#include "proxy/nginx/cache_judge.h"
+#include "proxy/nginx/cache_origins.h"
+#include "proxy/nginx/cache_requests.h"
+#include "proxy/nginx/caching.h"
+#include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/forwarding.h"
+#include "proxy/nginx/hold.h"
+#include "proxy/nginx/loopback.h"
 #include "proxy/nginx/quoting.h"
-#include "proxy/nginx/servers.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
-#include "service/routing/places.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {
 
 constexpr std::uint32_t nginx_with_min_free = 1'019'001;
-constexpr std::size_t epoch_digits = 13;
-constexpr std::string_view direct_location = "@scrimp_direct";
+/// Replaces status 503 for a site's limit, because an application's own 503 must pass.
+constexpr int over_limit_status = 591;
 
-void write_zone(Text& text, const RenderOptions& options) {
-    // The zone holds the keys of about 64,000 copies.
-    text.line(fmt::format(
-        "proxy_cache_path {} levels=2 keys_zone=scrimp_cache:8m max_size=512m{} inactive=3d "
-        "use_temp_path=off;",
-        nginx_quoted(nginx_cache_files(options).directory),
-        nginx_version(options) >= nginx_with_min_free ? " min_free=200m" : ""));
-    text.open("upstream scrimp-cache");
-    // Each entry allows a try. A worker that is shutting down may close a new connection.
-    for (int tries = 0; tries < 3; ++tries)
-        text.line(fmt::format("server {} max_fails=0;", nginx_origin_address(options)));
-    text.line("keepalive 64;");
-    text.close();
+/// Each site has its own zone, so that its copies never displace those of another site.
+void write_zones(Text& text, const RenderOptions& options, const service::RoutingTable& table) {
+    std::set<std::uint32_t> used;
+    for (const service::Route& route : table.routes) {
+        if (route.cache.epoch != 0) used.insert(route.cache.slot);
+    }
+    // A megabyte holds 8,000 keys. 512 kB is the smallest zone with pages of 64 kB. nginx has to
+    // read all files of a zone again if its size changes, so that happens rarely.
+    const std::size_t key_kilobytes = std::max<std::size_t>(512, 8192 / std::bit_ceil(used.size()));
+    const std::size_t megabytes = std::max<std::size_t>(32, 512 / used.size());
+    const std::string min_free =
+        nginx_version(options) >= nginx_with_min_free
+            ? fmt::format(" min_free={}m", service::cache_free_megabytes_min / 2)
+            : "";
+    // nginx deletes the files that earlier sites have left in unused slots.
+    for (std::uint32_t slot = 0; slot <= (*used.rbegin() | 3U); ++slot) {
+        text.line(fmt::format(
+            "proxy_cache_path {} levels=1 keys_zone=scrimp_cache_{}:{}k max_size={}m{} inactive=3d "
+            "use_temp_path=off;",
+            nginx_quoted(fmt::format("{}/site-{}", nginx_cache_files(options).directory, slot)),
+            slot, key_kilobytes, used.contains(slot) ? megabytes : 0, min_free));
+    }
 }
 
-constexpr std::string_view request_maps =
-    R"nginx(# A request to a cached site goes to @scrimp_cache_N, or else to @scrimp_direct_N, where N numbers the
-# site. The cache forwards what it lacks to a server on a loopback address, whose headers tell the
-# cache what to store.
-#
-# Whether a request identifies its visitor. A request with an unknown header skips the cache.
-map "$http_cookie$http_authorization" $scrimp_visitor {
-    default identified;
-    '' anonymous;
+constexpr std::string_view response_maps =
+    R"nginx(# A sticky session begins with the first response that other visitors do not receive.
+map "$upstream_cache_status $upstream_http_x_cache_reason" $scrimp_cache_cookie {
+    "~^(?:MISS|EXPIRED|BYPASS) .|^ " $upstream_http_scrimp_cookie;
 }
-# The location for a request to a cached site. The third line has the headers that the cache cannot
-# handle. Only requests whose response is likely to be stored make others wait for it.
-map "$request_method\n$scrimp_traffic\n$content_length$http_transfer_encoding$http_range$http_if_match$http_if_unmodified_since$http_x_http_method_override$http_x_http_method$http_x_method_override\n$scrimp_visitor$http_if_none_match$http_if_modified_since" $scrimp_cache_way {
-    default @scrimp_direct;
-    "GET\n\n\nanonymous" @scrimp_cache;
-    "GET\n@scrimp_pages\n\nanonymous" @scrimp_cache;
-    "~^(?:GET|HEAD)\n(?:@scrimp_pages)?\n0?\n" @scrimp_cache_unlocked;
-}
-# One copy serves all clients, because nginx can compress and decompress it.
-map $http_accept_encoding $scrimp_cache_encoding {
-    "~*gzip(?! *; *q=0[.]?0*(?:[ ,]|$))" gzip;
-}
-map $upstream_cache_status $scrimp_cache_is_expired {
-    default 0;
-    EXPIRED 1;
-}
-# Without a copy, the application receives the visitor's own conditions.
-map $upstream_cache_status $scrimp_cache_etag {
-    default $http_if_none_match;
-    EXPIRED $upstream_cache_etag;
-}
-map $upstream_cache_status $scrimp_cache_modified {
-    default $http_if_modified_since;
-    EXPIRED $upstream_cache_last_modified;
-}
-# A sticky session begins with the first response that is not stored.
-map $upstream_http_x_accel_expires $scrimp_cache_cookie {
-    0 $upstream_http_scrimp_cookie;
-}
-# The status and the backend for the logs, which would show a missing value as a hyphen.
-map $upstream_cache_status $scrimp_cache_status {
-    default $upstream_cache_status;
-}
-map $upstream_cache_status $scrimp_upstream {
-    default cache;
-    '' $upstream_addr;
-    MISS $upstream_http_scrimp_upstream;
-    EXPIRED $upstream_http_scrimp_upstream;
+# The backend for the access log.
+map "$upstream_cache_status $upstream_http_scrimp_upstream" $scrimp_upstream {
+    default $upstream_addr;
+    "~^(?:HIT|STALE|UPDATING)" cache;
+    "~ ." $upstream_http_scrimp_upstream;
 })nginx";
 
-std::vector<service::Header> headers_for_origin(const NginxPlace& place) {
-    // The place's number is for write_unknown_origin(), and the domain is for the error log.
-    std::vector<service::Header> headers{
-        {"Host", fmt::format("{}$scrimp_cache_is_expired.{}.$host$scrimp_port",
-                             nginx_origin_name(place.route, place.path), place.number)},
-        {"X-Original-Host", "$host"},
-        {"Accept-Encoding", "$scrimp_cache_encoding"},
-        {"If-None-Match", "$scrimp_cache_etag"},
-        {"If-Modified-Since", "$scrimp_cache_modified"},
-        {"Content-Length", ""},
-        {"Scrimp-Cache",
-         "$upstream_cache_status $scrimp_visitor $scrimp_cache_since $request_time"}};
-    // The origin trusts these headers, and nginx would read X_Original_Host as one of them.
-    for (const char* name : {"X-Original-Host", "X-Forwarded-Host", "X-Forwarded-Port",
-                             "X-Forwarded-Proto", "Scrimp-Cache"}) {
-        const std::vector<std::string> spellings = spellings_of(name);
-        for (const std::string& each : std::span(spellings).subspan(1))
-            headers.push_back({each, ""});
-    }
-    return headers;
+std::string named(std::string_view name, const NginxPlace& place) {
+    return fmt::format("@scrimp_{}_{}", name, place.number);
 }
 
-void write_storage(Text& text, const NginxPlace& place, bool locks) {
-    const NginxRequest request = nginx_request(place.options, place.plain);
-    text.line("proxy_cache scrimp_cache;");
-    // $uri differs from $request_uri after an X-Accel-Redirect. Applications often mirror Origin
-    // without naming it in Vary. The version hides the copies that earlier rules have stored.
-    text.line(
-        fmt::format("proxy_cache_key \"v2 {} $scrimp_visitor {} {} $host$scrimp_port $request_uri "
-                    "$uri\\n$http_origin\";",
-                    place.route.cache.epoch, request.scheme, request.host));
-    text.line(fmt::format("proxy_cache_lock {};", locks ? "on" : "off"));
-    // The origin responds with an invalid header to a request that has waited in vain for another
-    // one's copy. nginx remembers that as status 502, so the page skips the cache for this time.
-    text.line("proxy_cache_valid 502 15s;");
-    text.line("proxy_cache_revalidate on;");
-    text.line("proxy_cache_convert_head off;");
-    text.line("proxy_buffering on;");
-    // The operator's http block may have other values.
-    text.line("proxy_cache_use_stale off;");
-    text.line("proxy_cache_background_update off;");
-    text.line("proxy_cache_min_uses 1;");
-    text.line("proxy_ignore_headers X-Accel-Charset;");  // The list cannot be empty.
-    text.line("proxy_intercept_errors off;");
-    text.line("aio off;");
+void write_browsers_only(Text& text) {
+    write_line_if(text, "$scrimp_is_browser = ''", "return 418;");
 }
 
-void write_response(Text& text, const NginxPlace& place) {
-    text.line("gunzip on;");
-    text.line("proxy_redirect off;");
-    // Browsers compute the age of a copy from its date.
-    text.line("proxy_pass_header Date;");
-    for (const char* name : {"Upgrade", "Cache-Control", "X-Cache-Status", "Scrimp-Cache-Control",
-                             "Scrimp-Upstream", "Scrimp-Cookie"}) {
-        text.line(fmt::format("proxy_hide_header {};", name));
+class CacheWriter {
+  public:
+    CacheWriter(Text& text, const NginxPlace& place, const std::function<void()>& write_shared)
+        : text_(text),
+          place_(place),
+          options_(*place.application.options),
+          write_shared_(write_shared),
+          origin_(place.values.refer_to(nginx_origin_name(place.route, place.path))) {}
+
+    void write() {
+        write_anonymity_check(text_, place_.route.cache.is_failing ? named("impatient", place_)
+                                                                   : nginx_direct_location(place_));
+        write_jump_after_access(text_, named("cache", place_));
+        text_.close();
+        cache();
+        uncached();
+        copy();
     }
-    text.line("add_header Cache-Control $upstream_http_scrimp_cache_control always;");
-    text.line("add_header X-Cache-Status $upstream_cache_status always;");
-    if (!place.set_cookie.empty()) text.line("add_header Set-Cookie $scrimp_cache_cookie always;");
-}
+
+  private:
+    void cache() {
+        text_.open("location " + named("cache", place_));
+        // Hits have their own counter. The origin counts misses, and rejects them much earlier.
+        write_counted_site(text_, fmt::format("cache/{}", place_.counter));
+        text_.line(fmt::format("limit_conn_status {};", over_limit_status));
+        write_as_unavailable(text_, over_limit_status, options_.error_page);
+        text_.line("set $scrimp_cache_since $request_time;");
+        storage(/*locks=*/true);
+        text_.line("proxy_cache_convert_head on;");
+        text_.line("proxy_pass_request_headers off;");
+        std::vector<service::Header> headers = anonymous_headers();
+        const auto lifetime = std::chrono::ceil<std::chrono::seconds>(
+            options_.cache_lifetime.value_or(Duration::zero()));
+        headers.insert(
+            headers.end(),
+            {{"Host", fmt::format("{}.$host$scrimp_port", nginx_judge_name)},
+             {"Scrimp-Origin",
+              origin_ + (place_.route.cache.is_failing ? "$scrimp_cache_impatience" : "")},
+             {"Scrimp-Cache",
+              "$upstream_cache_status $scrimp_cache_since $request_time $scrimp_cache_purpose"},
+             {"Scrimp-Lifetime", place_.values.refer_to(std::to_string(lifetime.count()))},
+             {"Scrimp-Cache-Control", owners_header("Cache-Control")},
+             {"Scrimp-Vary", owners_header("Vary")}});
+        forward(std::move(headers));
+        text_.line(
+            fmt::format("error_page {} = {};", judge_rejects_status, named("uncached", place_)));
+        if (hides_withdrawn_pages(place_.options)) {
+            text_.line(
+                fmt::format("error_page {} = {};", judge_withdraws_status, named("cache", place_)));
+            text_.line("proxy_cache_bypass $upstream_status;");
+        }
+        text_.line(fmt::format("error_page 502 = {};", nginx_direct_location(place_)));
+        response(options_, "$upstream_cache_status", {"Cache-Control", "Vary"});
+        sticky_cookie();
+        text_.close();
+    }
+
+    /// Unlike the direct location, this one lets the origin count a request that has entered the
+    /// cache. nginx applies its limits only once to each request.
+    void uncached() {
+        text_.open("location " + named("uncached", place_));
+        text_.line("proxy_cache off;");
+        forward({{"Host", origin_ + ".$host$scrimp_port"}});
+        text_.line(fmt::format("error_page 502 {} = {};", judge_rejects_status,
+                               nginx_direct_location(place_)));
+        response(options_, "BYPASS", {});
+        sticky_cookie();
+        text_.close();
+    }
+
+    /// This location cannot store anything, because its upstream has no server.
+    void copy() {
+        text_.open("location " + nginx_copy_location(place_));
+        write_browsers_only(text_);
+        storage(/*locks=*/false);
+        text_.line("proxy_pass http://scrimp-nowhere;");
+        text_.line(fmt::format("error_page 418 502 {} = {};", judge_rejects_status,
+                               place_.route.cache.is_failing
+                                   ? nginx_direct_location(place_)
+                                   : nginx_unavailable_location(options_.error_page)));
+        // The browser must not keep the guests' page in place of its user's.
+        service::Options options = options_;
+        std::erase_if(options.response_headers, [](const service::Header& each) {
+            return equal_but_for_case(each.name, "Cache-Control");
+        });
+        options.response_headers.push_back({"Cache-Control", "no-store"});
+        response(options, "STALE", {"Vary"});
+        text_.close();
+    }
+
+    [[nodiscard]] std::string owners_header(std::string_view name) const {
+        const service::Header* const header = find_header(options_.response_headers, name);
+        return header == nullptr ? "" : place_.values.refer_to_header(header->value);
+    }
+
+    void storage(bool locks) {
+        const NginxRequest request = nginx_request(place_.options, place_.plain);
+        text_.line(fmt::format(
+            "proxy_cache {};",
+            place_.values.refer_to(fmt::format("scrimp_cache_{}", place_.route.cache.slot))));
+        text_.line(fmt::format("proxy_cache_key \"{} {} {} {}\";", origin_, request.scheme,
+                               request.host, anonymous_request_key()));
+        text_.line(fmt::format("proxy_cache_lock {};", locks ? "on" : "off"));
+        text_.line("proxy_buffering on;");
+        text_.line("proxy_ignore_headers Set-Cookie Expires;");  // The judge has examined them.
+        // The operator's http block may have other values. With the first two, nginx would serve a
+        // tombstone.
+        text_.line("proxy_cache_revalidate off;");
+        text_.line("proxy_cache_use_stale off;");
+        text_.line("proxy_cache_background_update off;");
+        text_.line("proxy_cache_min_uses 1;");
+        text_.line(fmt::format("proxy_cache_valid {} 1s;", judge_rejects_status));
+        text_.line("aio off;");
+    }
+
+    void forward(std::vector<service::Header> headers) {
+        text_.line("proxy_pass http://scrimp-cache;");
+        text_.line("proxy_pass_request_body off;");
+        headers.insert(headers.end(), {{"X-Original-Host", "$host"}, {"Content-Length", ""}});
+        RenderOptions options = place_.options;
+        options.removes_look_alikes = false;  // An anonymous request has none.
+        write_backend_headers(text_, options, place_.plain, /*upgrades=*/false, "proxy", headers);
+        text_.line("proxy_read_timeout 2d;");  // The origin has the site's timeouts.
+        text_.line("proxy_next_upstream error;");
+        text_.line("proxy_intercept_errors on;");
+    }
+
+    /// `restored` are the headers whose values the judge has replaced.
+    void response(const service::Options& options, std::string_view status,
+                  std::initializer_list<std::string_view> restored) {
+        write_shared_();
+        write_default_headers(text_, place_.plain, options);
+        write_response_headers(text_, "proxy", options, place_.values, /*is_fallback=*/false);
+        text_.line("gunzip on;");
+        text_.line("proxy_redirect off;");
+        text_.line("proxy_pass_header Date;");  // Browsers compute the age of a copy from it.
+        for (const char* name : {"Upgrade", "X-Cache-Status", "Scrimp-Cache-Control", "Scrimp-Vary",
+                                 "Scrimp-Length", "Scrimp-Upstream", "Scrimp-Cookie"}) {
+            text_.line(fmt::format("proxy_hide_header {};", name));
+        }
+        for (const std::string_view name : restored) {
+            if (find_header(options.response_headers, name) != nullptr) continue;
+            text_.line(fmt::format("proxy_hide_header {};", name));
+            text_.line(fmt::format("add_header {} {} always;", name,
+                                   header_variable("upstream_http_scrimp", name)));
+        }
+        text_.line(fmt::format("add_header X-Cache-Status {} always;", status));
+    }
+
+    void sticky_cookie() {
+        if (!place_.set_cookie.empty())
+            text_.line("add_header Set-Cookie $scrimp_cache_cookie always;");
+    }
+
+    Text& text_;
+    const NginxPlace& place_;
+    const service::Options& options_;
+    const std::function<void()>& write_shared_;
+    std::string origin_;
+};
 
 }  // namespace
 
@@ -160,65 +249,43 @@ CacheFiles nginx_cache_files(const RenderOptions& options) {
             .pause_file = options.hold_socket.empty() ? "" : options.hold_socket + ".disk-full"};
 }
 
-std::string nginx_origin_address(const RenderOptions& options) {
-    return nginx_inner_address(options, 0);
-}
-
-std::string nginx_origin_name(const service::Route& route, std::string_view path) {
-    const auto paths = service::paths_of(route.application);
-    return fmt::format("_{:0{}}{:04}", route.cache.epoch, epoch_digits,
-                       std::ranges::find(paths, path) - paths.begin());
-}
-
-std::string_view without_origin_name(std::string_view host) {
-    if (!host.starts_with('_') || host.find_first_not_of("0123456789", 1) <= epoch_digits)
-        return host;
-    take_until(host, '.');
-    take_until(host, '.');
-    return host;
-}
-
-void write_unknown_origin(Text& text) {
-    text.open(fmt::format("if ($host ~ \"^_[0-9]{{{},}}[.]([0-9]+)[.]\")", epoch_digits));
-    text.line(fmt::format("add_header X-Accel-Redirect {}_$1;", direct_location));
-    text.line("return 204;");
-    text.close();
-}
-
-void write_cache_settings(Text& text, const RenderOptions& options) {
-    write_zone(text, options);
+void write_cache_settings(Text& text, const RenderOptions& options,
+                          const service::RoutingTable& table) {
+    write_loopback_upstream(text, "scrimp-cache", options, NginxLoopback::Cache);
+    text.line(fmt::format("upstream scrimp-nowhere {{ server {} down; }}",
+                          nginx_loopback_address(options, NginxLoopback::Cache)));
     write_nginx_variable(text, "scrimp_cache_since", "");
-    text.line(request_maps);
+    write_anonymity_maps(text);
+    text.line(response_maps);
+    // nginx creates folders in this order, and the judge's folder contains those of the zones.
+    write_cache_judge(text, options, nginx_cache_files(options));
+    write_zones(text, options, table);
 }
 
 std::string nginx_direct_location(const NginxPlace& place) {
-    return fmt::format("{}_{}", direct_location, place.number);
+    return named("direct", place);
+}
+
+std::string nginx_copy_location(const NginxPlace& place) {
+    return named("copy", place);
 }
 
 void write_cache_locations(Text& text, const NginxPlace& place,
                            const std::function<void()>& write_shared) {
-    text.line(fmt::format("error_page 418 = \"${{scrimp_cache_way}}_{}\";", place.number));
-    text.line("return 418;");
-    text.close();
-    for (const bool locks : {true, false}) {
-        text.open(
-            fmt::format("location @scrimp_cache{}_{}", locks ? "" : "_unlocked", place.number));
-        write_cache_probe(text, place);
-        text.line("auth_request_set $scrimp_cache_since $request_time;");
-        write_shared();
-        write_storage(text, place, locks);
-        write_response(text, place);
-        text.line("proxy_pass http://scrimp-cache;");
-        text.line("proxy_pass_request_body off;");
-        write_backend_headers(text, place.options, place.plain, /*upgrades=*/false, "proxy",
-                              headers_for_origin(place));
-        text.line("proxy_read_timeout 2d;");  // The origin has the site's timeouts.
-        text.line("proxy_next_upstream error;");
-        text.line(fmt::format("error_page 403 500 502 504 = {};", nginx_direct_location(place)));
-        write_if_unavailable(text, place.application.options->error_page);
-        text.close();
-    }
-    write_cache_probe_location(text, place, write_shared);
+    CacheWriter(text, place, write_shared).write();
+}
+
+void open_impatient_location(Text& text, const NginxPlace& place) {
+    text.open("location " + named("impatient", place));
+    write_browsers_only(text);
+    text.line(fmt::format("error_page 418 = {};", nginx_direct_location(place)));
+    text.line(fmt::format("error_page 502 504 = {};", nginx_copy_location(place)));
+}
+
+void write_bypass_headers(Text& text) {
+    text.line("proxy_hide_header X-Cache-Status;");
+    text.line("add_header X-Cache-Status BYPASS always;");
+    text.line("add_header X-Cache-Reason $scrimp_bypass_reason always;");
 }
 
 }  // namespace scrimp::proxy

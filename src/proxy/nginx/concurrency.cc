@@ -30,11 +30,6 @@ void write_share_zone(Text& text, std::string_view key, std::string_view suffix)
     text.line(fmt::format("limit_conn_zone {} zone={}{}:1m;", key, nginx_share_zone, suffix));
 }
 
-void write_total_limit(Text& text, const RenderOptions& options, std::string_view suffix = "") {
-    text.line(fmt::format("limit_conn {}{} {};", nginx_share_zone, suffix,
-                          site_share(options.request_capacity).total));
-}
-
 /// Writes the zone for SiteShare::dynamic. A request with an empty key is not counted.
 void write_dynamic_zone(Text& text, const service::RoutingTable& table) {
     if (has_several_neighbours(table)) {
@@ -133,6 +128,11 @@ void write_server_slot_log(Text& text, const RenderOptions& options) {
     text.line(
         fmt::format("access_log syslog:server=unix:{},nohostname scrimp_slot if=$scrimp_slot;",
                     slot_socket_of(options.hold_socket)));
+}
+
+void write_total_limit(Text& text, const RenderOptions& options, std::string_view suffix) {
+    text.line(fmt::format("limit_conn {}{} {};", nginx_share_zone, suffix,
+                          site_share(options.request_capacity).total));
 }
 
 void write_site_share(Text& text, const RenderOptions& options, bool is_long_lived) {

@@ -55,6 +55,8 @@ void write_slot_trial(Text& text, const service::Application& application);
 /// Writes to a server that has an application with a queue.
 void write_server_slot_log(Text& text, const RenderOptions& options);
 
+/// Writes the limit for SiteShare::total. `suffix` ends the name of its zone.
+void write_total_limit(Text& text, const RenderOptions& options, std::string_view suffix = "");
 /// Writes the default limits to a server or location. Long-lived requests, such as WebSockets,
 /// count only towards SiteShare::total.
 void write_site_share(Text& text, const RenderOptions& options, bool is_long_lived);

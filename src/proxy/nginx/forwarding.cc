@@ -31,7 +31,7 @@ void write_gzip(Text& text, const RenderOptions& options) {
     // smaller gzip_window would make pages 6 % larger.
     text.line("gzip_hash 32k;");
     text.line("gzip_buffers 2 8k;");
-    // With Vary, the cache would keep a copy for each spelling of Accept-Encoding.
+    // The site's own server adds that header. nginx before 1.23 reads only the first one.
     text.line(options.is_cache_origin ? "gzip_vary off;" : "gzip_vary on;");
     text.line("gzip_proxied any;");
     text.line(fmt::format("gzip_min_length {};", compressed_bytes_min));
@@ -122,6 +122,10 @@ void write_header_size(Text& text, const RenderOptions& options) {
     if (!nginx_http(options).sizes_headers) text.line("large_client_header_buffers 4 32k;");
 }
 
+void write_proxy_buffers(Text& text) {
+    for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));
+}
+
 void write_server_defaults(Text& text, const RenderOptions& options) {
     if (!options.trusted_proxies.empty()) {
         for (const Network& network : options.trusted_proxies) {
@@ -148,7 +152,7 @@ void write_server_defaults(Text& text, const RenderOptions& options) {
     text.line("request_pool_size 12k;");
     // Answers are passed on as they come: a buffer would delay the pieces of a stream.
     text.line("proxy_buffering off;");
-    for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));
+    write_proxy_buffers(text);
     text.line(
         fmt::format("proxy_headers_hash_bucket_size {};", options.removes_look_alikes ? 512 : 128));
     write_backend_protocols(text, options, "proxy");

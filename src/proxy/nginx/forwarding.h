@@ -36,6 +36,9 @@ enum class Traffic : std::uint8_t {
 /// Writes to a server block how long the head of a request may be.
 void write_header_size(Text& text, const RenderOptions& options);
 
+/// Writes to a server block the buffers for responses.
+void write_proxy_buffers(Text& text);
+
 /// Writes to a server block the client's address, limits, timeouts, buffers and compression.
 void write_server_defaults(Text& text, const RenderOptions& options);
 

@@ -76,9 +76,12 @@ std::string origin_variable(const service::Options& options) {
 class PlaceWriter {
   public:
     PlaceWriter(Text& text, const NginxPlace& place)
+        : PlaceWriter(text, place, *place.application.options) {}
+
+    PlaceWriter(Text& text, const NginxPlace& place, const service::Options& options)
         : text_(text),
           place_(place),
-          options_(*place.application.options),
+          options_(options),
           module_(is_grpc(place.application.protocol) ? "grpc" : "proxy"),
           prefix_(stripped_prefix(options_, place.path)),
           is_restricted_(restricts_clients(options_)),
@@ -92,17 +95,16 @@ class PlaceWriter {
         text_.open(head_of(place_.location, place_.matcher));
         write_nginx_site(text_, place_.options, place_.site,
                          place_.site.starts_with('$') ? "" : place_.application.name.text());
-        write_retry_exceptions(text_, options_.error_page,
+        write_retry_exceptions(text_,
+                               falls_back_on_copy()
+                                   ? nginx_copy_location(place_)
+                                   : nginx_unavailable_location(options_.error_page),
                                (is_held() ? nginx_hold_location_changes : 0) +
-                                   (has_cache() ? nginx_cache_location_changes : 0));
+                                   (has_cache() ? nginx_cache_location_changes(place_.route) : 0));
         if (speaks_tls(place_.application.protocol))
             text_.line("set $scrimp_destination $http_destination;");
-        // nginx checks a request's limits only once, so the cache must leave that to its fallback.
-        if (has_cache() && options_.concurrency_limit) {
-            write_counted_site(text_, "");
-        } else {
-            counter();
-        }
+        // nginx checks a request's limits only once, and they depend on whether it uses the cache.
+        has_cache() ? write_counted_site(text_, "") : counter();
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
         if (!options_.client_ca.empty())
@@ -119,8 +121,8 @@ class PlaceWriter {
         strip_prefix();
         if (has_cache()) cache();
         if (place_.route.cache.is_offline) {
-            text_.line("return 503;");
-            write_if_unavailable(text_, options_.error_page);
+            text_.line("return 502;");
+            on_failure();
             text_.close();
         } else if (options_.redirect_to.empty()) {
             content();
@@ -149,21 +151,40 @@ class PlaceWriter {
         return place_.route.cache.epoch != 0 && !is_named() && !place_.options.is_cache_origin;
     }
 
+    /// While the site is failing, browsers try the copy before the direct location.
+    [[nodiscard]] bool falls_back_on_copy() const {
+        return has_cache() && !place_.route.cache.is_failing;
+    }
+
     /// Ends the location, writes those of the cache, and opens the one for all other requests.
     void cache() {
         // The preflight's response and the redirects come from this location.
         answer_headers();
         text_.line("absolute_redirect off;");
         body_limit();
+        rate_limit();
+        if (options_.concurrency_limit) concurrency_limit(/*is_long_lived=*/false);
         write_cache_locations(text_, place_, [this] {
-            rate_limit();
-            concurrency_limit(/*is_long_lived=*/false);
             compression();
-            write_default_headers(text_, place_.plain, options_);
             mirror_origin();
         });
+        if (place_.route.cache.is_failing) {
+            NginxPlace place = place_;
+            place.location = "@";  // A named place has no queue and no retries.
+            const service::Options options = impatient_options(options_);
+            PlaceWriter impatient(text_, place, options);
+            open_impatient_location(text_, place_);
+            impatient.counter();
+            impatient.proxying(Traffic::Challenges);
+            text_.close();
+        }
         text_.open("location " + nginx_direct_location(place_));
-        if (options_.concurrency_limit) counter();
+        counter();
+    }
+
+    void on_failure() {
+        if (falls_back_on_copy()) text_.line("error_page 502 504 = $scrimp_give_up_in;");
+        write_if_unavailable(text_, options_.error_page);
     }
 
     /// Ends the location, and writes the named locations that serve the application's content.
@@ -384,7 +405,7 @@ class PlaceWriter {
             write_folder_entry(text_, place_);
         }
         backend_tls();
-        write_if_unavailable(text_, options_.error_page);
+        on_failure();
     }
 
     void compression() {
@@ -464,10 +485,7 @@ class PlaceWriter {
         write_response_headers(text_, module_, options_, place_.values, is_fallback);
         mirror_origin();
         if (place_.options.is_cache_origin) return write_origin_headers(text_, place_.set_cookie);
-        if (has_cache()) {
-            text_.line("proxy_hide_header X-Cache-Status;");
-            text_.line("add_header X-Cache-Status BYPASS always;");
-        }
+        if (has_cache()) write_bypass_headers(text_);
         if (place_.set_cookie.empty()) return;
         text_.line(fmt::format("add_header Set-Cookie {} always;", place_.set_cookie));
     }
@@ -597,7 +615,6 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
                            std::uint16_t port, bool is_default_server) {
     text.open(fmt::format("location {}", location));
     if (is_default_server) {
-        write_unknown_origin(text);
         // Without a Host, a request goes to this server, and $host is the server's first name.
         write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
     }

@@ -120,9 +120,12 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_
     text.line(fmt::format("{}% {};", 100.0 / sample_scale, sample_scale));
     text.line("* '';");
     text.close();
-    if (has_caches) write_nginx_variable(text, "scrimp_hop", "");
-    text.line(
-        fmt::format("{}{}';", log_format, has_caches ? "|$scrimp_hop$scrimp_cache_status" : ""));
+    if (has_caches) {
+        // A log would show each missing value as a hyphen.
+        text.line(
+            R"(map '' $scrimp_hop { default "$upstream_cache_status $sent_http_x_cache_reason"; })");
+    }
+    text.line(fmt::format("{}{}';", log_format, has_caches ? "|$scrimp_hop" : ""));
 }
 
 void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,

@@ -130,7 +130,7 @@ class Renderer {
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_, options_);
         write_pages(text_, options_, table_, index_.closed());
-        if (has_caches(table_)) write_cache_settings(text_, options_);
+        if (has_caches(table_)) write_cache_settings(text_, options_, table_);
         write_nginx_traffic_log(text_, options_, has_caches(table_));
         write_nginx_access_log(text_, options_, table_, upstream_names_);
         if (has_sticky()) write_sticky_variables(text_);

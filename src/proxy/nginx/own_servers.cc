@@ -78,25 +78,15 @@ std::vector<NginxOwnServer> nginx_own_servers(const NginxDomains& domains, const
 }
 
 void write_site_maps(Text& text, std::span<const NginxOwnServer> servers) {
-    std::map<std::string, std::vector<std::string>> lines_by_variable;
+    NginxSiteMaps maps;
     for (const NginxOwnServer& server : servers) {
         if (!server.is_shared()) continue;
         for (const auto& [domains, entries] : server.sites) {
-            for (std::size_t i = 0; i < entries.size(); ++i) {
-                auto& lines = lines_by_variable[NginxSiteValues::variable(server.paths->port, i)];
-                for (const service::Domain* domain : domains) {
-                    lines.push_back(
-                        fmt::format("{} {}", nginx_map_key(domain->text()), entries[i]));
-                }
-            }
+            for (const service::Domain* domain : domains)
+                maps.add(server.paths->port, nginx_map_key(domain->text()), entries);
         }
     }
-    for (const auto& [variable, lines] : lines_by_variable) {
-        text.open("map $host " + variable);
-        text.line("hostnames;");
-        for (const std::string& line : lines) text.line(line);
-        text.close();
-    }
+    maps.write(text);
 }
 
 void write_server_name(Text& text, const NginxTls::Domains& names) {

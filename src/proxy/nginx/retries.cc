@@ -130,9 +130,9 @@ void write_retry_maps(Text& text, const service::RoutingTable& table,
     text.close();
 }
 
-void write_retry_exceptions(Text& text, std::string_view page, std::size_t detours) {
-    if (!page.empty())
-        text.line(fmt::format("set $scrimp_give_up_in {};", nginx_unavailable_location(page)));
+void write_retry_exceptions(Text& text, std::string_view give_up_in, std::size_t detours) {
+    if (give_up_in != nginx_unavailable_location({}))
+        text.line(fmt::format("set $scrimp_give_up_in {};", give_up_in));
     if (detours > 0) text.line(fmt::format("set $scrimp_detours {};", std::string(detours, ':')));
 }
 

@@ -60,9 +60,9 @@ inline constexpr std::string_view nginx_no_replicas =
 void write_retry_maps(Text& text, const service::RoutingTable& table,
                       const std::vector<std::string>& names);
 
-/// Writes to the first location of a place. `page` is its own error page, if it has one. `detours`
-/// counts the changes of location that its requests need in addition to the usual ones.
-void write_retry_exceptions(Text& text, std::string_view page, std::size_t detours);
+/// Writes to the first location of a place. `give_up_in` is the location after the last try.
+/// `detours` counts the changes of location that its requests need in addition to the usual ones.
+void write_retry_exceptions(Text& text, std::string_view give_up_in, std::size_t detours);
 
 /// WebSockets have an upstream of their own, so that `least_conn` does not count them as running
 /// requests, and so that they never take over a pooled connection.

@@ -43,6 +43,23 @@ std::string NginxSiteValues::refer_to_header(std::string_view text) {
     return variable_for(nginx_quoted(text).append(header_value_mark)).value_or(std::string(text));
 }
 
+void NginxSiteMaps::add(std::uint16_t port, std::string_view host,
+                        const std::vector<std::string>& entries) {
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        lines_by_variable_[NginxSiteValues::variable(port, i)].push_back(
+            fmt::format("{} {}", host, entries[i]));
+    }
+}
+
+void NginxSiteMaps::write(Text& text) const {
+    for (const auto& [variable, lines] : lines_by_variable_) {
+        text.open("map $host " + variable);
+        text.line("hostnames;");
+        for (const std::string& line : lines) text.line(line);
+        text.close();
+    }
+}
+
 void hide_site_header(std::string& line) {
     if (line.ends_with(header_value_mark))
         line.replace(std::min(line.find('"'), line.size()), std::string::npos, hidden_value);

@@ -5,10 +5,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "proxy/generator/text.h"
 
 namespace scrimp::proxy {
 
@@ -40,6 +43,18 @@ class NginxSiteValues {
 
     std::optional<std::uint16_t> port_;
     std::vector<std::string> entries_;
+};
+
+/// The maps that set those variables by the requested host.
+class NginxSiteMaps {
+  public:
+    /// `host` is a key in nginx's syntax. `entries` are those of NginxSiteValues.
+    void add(std::uint16_t port, std::string_view host, const std::vector<std::string>& entries);
+    /// Writes to the http block.
+    void write(Text& text) const;
+
+  private:
+    std::map<std::string, std::vector<std::string>> lines_by_variable_;
 };
 
 /// Hides the value in a map's line if it is that of a header.

@@ -11,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/cache_requests.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
@@ -147,6 +148,10 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
         has_exemptions |= needs_either(rule.options());
     }
     if (has_passwords) write_password_locations(text, has_exemptions);
+    const auto has_cache = [](const service::RouteMatcher& rule) {
+        return !rule.is_closed() && rule.route->cache.epoch != 0;
+    };
+    if (std::ranges::any_of(rules, has_cache)) write_anonymity_location(text, options_);
     if (!has_challenges) return;
     // A challenge that the daemon does not know goes to the application of that path.
     const auto* const receiver = paths.host->match(service::sample_url_below(challenge_path));
@@ -155,11 +160,10 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     write_rule(not_ours_location, *receiver);
 }
 
-void NginxSites::write_origin(Text& text, const RenderOptions& options,
-                              const Origin& origin) const {
+void NginxSites::write_origin(Text& text, const RenderOptions& options, const Origin& origin,
+                              NginxSiteValues& values) const {
     const service::Route& route = origin.route;
     const std::uint16_t port = route.application.listen_port;
-    NginxSiteValues values;
     const Inherited inherited{.request_headers =
                                   nginx_request_headers(route, origin.path, true, values)};
     write_backend_defaults(text, options, is_plain(port), inherited.request_headers);

@@ -45,14 +45,15 @@ class NginxSites {
     /// Writes to the open server block. `has_challenges`: it needs not_ours_location.
     void write(Text& text, const NginxPaths& paths, bool has_challenges,
                NginxSiteValues& values) const;
-    /// A path of a cached route, as its origin serves it (proxy/nginx/cache.h).
+    /// A path of a cached route, as its origin serves it (proxy/nginx/cache_origins.h).
     struct Origin {
         service::Route route;
         std::size_t index;
-        std::string_view path;
+        std::string path;
     };
     /// Writes the locations of an origin to its open server block, which has these `options`.
-    void write_origin(Text& text, const RenderOptions& options, const Origin& origin) const;
+    void write_origin(Text& text, const RenderOptions& options, const Origin& origin,
+                      NginxSiteValues& values) const;
     [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
 
   private:

@@ -28,12 +28,6 @@ constexpr std::array<std::string_view, default_headers.size()> variables = {
 
 constexpr std::string_view hsts_of_host = "$scrimp_hsts_of_host";
 
-std::string header_variable(std::string_view prefix, std::string_view header) {
-    std::string name = lower(header);
-    std::ranges::replace(name, '-', '_');
-    return fmt::format("${}_{}", prefix, name);
-}
-
 /// The header as the backend sent it, for example "$upstream_http_referrer_policy".
 std::string as_sent(std::string_view header) {
     return header_variable("upstream_http", header);
@@ -258,6 +252,12 @@ std::vector<ShownHeader> shown_headers(const RenderOptions& options, bool plain,
 }
 
 }  // namespace
+
+std::string header_variable(std::string_view prefix, std::string_view header) {
+    std::string name = lower(header);
+    std::ranges::replace(name, '-', '_');
+    return fmt::format("${}_{}", prefix, name);
+}
 
 void write_line_if(Text& text, std::string_view condition, std::string_view line) {
     text.open(fmt::format("if ({})", condition));

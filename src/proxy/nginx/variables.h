@@ -20,6 +20,9 @@ void write_variables(Text& text, const RenderOptions& options,
 /// Writes a variable to the http block. Servers may set it to something else. `value` has no quote.
 void write_nginx_variable(Text& text, std::string_view name, std::string_view value);
 
+/// Returns the variable for a header, for example "$http_user_agent" for the prefix "http".
+[[nodiscard]] std::string header_variable(std::string_view prefix, std::string_view header);
+
 /// Writes an `if` with one directive.
 void write_line_if(Text& text, std::string_view condition, std::string_view line);
 

@@ -33,8 +33,8 @@ namespace scrimp::service {
 /// A restarted application's new pages therefore appear even if nobody has noticed the restart.
 inline constexpr std::chrono::seconds cache_lifetime_max{30};
 
-/// The proxy begins to delete copies at twice this size.
-inline constexpr std::uint64_t cache_free_megabytes_min = 100;
+/// Below half of this size, the proxy deletes the copies of all sites.
+inline constexpr std::uint64_t cache_free_megabytes_min = 200;
 /// Returns false if the cache must pause. Some file systems do not count inodes.
 [[nodiscard]] bool leaves_room_for_copies(std::uint64_t free_bytes,
                                           std::optional<std::uint64_t> free_inodes);

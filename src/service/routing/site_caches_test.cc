@@ -180,7 +180,7 @@ TEST_F(CachedBlog, epochs_do_not_continue_from_a_stored_one_after_a_restart) {
 }
 
 TEST(CacheSpace, needs_100_megabytes_and_1000_inodes_if_those_are_counted) {
-    constexpr std::uint64_t enough = std::uint64_t{100} << 20U;
+    constexpr std::uint64_t enough = std::uint64_t{200} << 20U;
     EXPECT_TRUE(leaves_room_for_copies(enough, 1000));
     EXPECT_TRUE(leaves_room_for_copies(enough, std::nullopt));
     EXPECT_FALSE(leaves_room_for_copies(enough - 1, 1000));

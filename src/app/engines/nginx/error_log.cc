@@ -9,7 +9,7 @@
 #include "app/engines/nginx/config.h"
 #include "base/lines.h"
 #include "base/strings.h"
-#include "proxy/nginx/cache.h"
+#include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
 
