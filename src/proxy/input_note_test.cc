@@ -4,6 +4,7 @@
 
 #include "base/lines.h"
 #include "base/random.h"
+#include "base/replace.h"
 #include "proxy/engines.h"
 #include "proxy/generator/verify.h"
 #include "text/json.h"
@@ -105,6 +106,27 @@ TEST_P(InputNote, lets_no_changed_byte_reach_the_proxy) {
             ASSERT_EQ(without_input_note(text), without_input_note(good)) << at;
         }
     }
+}
+
+TEST_P(InputNote, has_the_slots_of_caches_and_numbers_those_of_an_old_note) {
+    table_.routes[0].cache = {.epoch = 11, .slot = 5, .is_failing = true};
+    table_.offline = {{.application = noted_application("b", "{}"),
+                       .upstreams = {},
+                       .cache = {.epoch = 12, .slot = 3, .is_offline = true}}};
+    std::string note = input_note(table_, configured_);
+    const auto expect_same_caches = [&] {
+        const service::RoutingTable read = read_input_note(note, daemons_).value();
+        EXPECT_EQ(read.routes.at(0).cache, table_.routes[0].cache);
+        EXPECT_EQ(read.offline.at(0).cache, table_.offline[0].cache);
+    };
+    expect_same_caches();
+    replace_all(note, "11/5", "11");
+    replace_all(note, "12/3", "12");
+    table_.routes[0].cache.slot = 0;
+    table_.offline[0].cache.slot = 1;
+    expect_same_caches();
+    replace_all(note, "offline 12", "offline 12/65536");
+    EXPECT_FALSE(read_input_note(note, daemons_));
 }
 
 TEST_P(InputNote, proves_logins_with_and_without_their_note) {

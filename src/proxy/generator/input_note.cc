@@ -15,6 +15,7 @@
 #include "proxy/generator/shared_certificates.h"
 #include "service/application/metadata.h"
 #include "service/application/option_values.h"
+#include "service/routing/site_caches.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {
@@ -93,16 +94,41 @@ bool read_route(std::string_view line, service::RoutingTable& table) {
     return true;
 }
 
-/// Reads "EPOCH" or "EPOCH failing".
-bool read_cache(std::string_view line, service::RouteCache& cache) {
-    cache.is_failing = line.ends_with(" failing");
-    return read_number(take_word(line), cache.epoch);
+std::string cache_word(const service::RouteCache& cache) {
+    return fmt::format("{}/{}", cache.epoch, cache.slot);
 }
 
-/// Reads "EPOCH [APPLICATION]".
+/// Reads "EPOCH/SLOT". Notes of 0.5.0 have only the epoch.
+bool read_cache_word(std::string_view word, service::RouteCache& cache) {
+    return read_number(take_until(word, '/'), cache.epoch) &&
+           (word.empty() || read_number(word, cache.slot)) && cache.slot <= service::cache_slot_max;
+}
+
+/// Numbers the caches in their order, unless each already has a slot of its own.
+void separate_slots(service::RoutingTable& table) {
+    std::vector<service::RouteCache*> caches;
+    std::set<std::uint32_t> slots;
+    for (auto* const routes : {&table.routes, &table.offline}) {
+        for (service::Route& route : *routes) {
+            if (route.cache.epoch == 0) continue;
+            caches.push_back(&route.cache);
+            slots.insert(route.cache.slot);
+        }
+    }
+    if (slots.size() == caches.size()) return;
+    for (std::uint32_t slot = 0; slot < caches.size(); ++slot) caches[slot]->slot = slot;
+}
+
+/// Reads "EPOCH/SLOT" or "EPOCH/SLOT failing".
+bool read_cache(std::string_view line, service::RouteCache& cache) {
+    cache.is_failing = line.ends_with(" failing");
+    return read_cache_word(take_word(line), cache);
+}
+
+/// Reads "EPOCH/SLOT [APPLICATION]".
 bool read_offline(std::string_view line, service::RoutingTable& table) {
     service::RouteCache cache{.is_offline = true};
-    if (!read_number(take_word(line), cache.epoch)) return false;
+    if (!read_cache_word(take_word(line), cache)) return false;
     auto application = read_application(line);
     if (!application) return false;
     table.offline.push_back(
@@ -238,12 +264,10 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
         if (route.is_held) add("held", "");
         if (route.is_login_held) add("login-held", "");
         if (const service::RouteCache& cache = route.cache; cache.epoch != 0)
-            add("cache ", fmt::format("{}{}", cache.epoch, cache.is_failing ? " failing" : ""));
+            add("cache ", cache_word(cache) + (cache.is_failing ? " failing" : ""));
     }
-    for (const service::Route& route : table.offline) {
-        add("offline ",
-            fmt::format("{} {}", route.cache.epoch, service::render_list({route.application})));
-    }
+    for (const service::Route& route : table.offline)
+        add("offline ", cache_word(route.cache) + " " + service::render_list({route.application}));
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));
     if (table.has_closed_guards) add("closed-guards", "");
@@ -338,6 +362,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
                         printable(key, shown_key_bytes_max) + "'");
         }
     }
+    separate_slots(table);
     if (noted.are_known) {
         Certificates known(std::move(noted.all), std::move(noted.fallback));
         known.set_list_path(std::move(noted.list_path));

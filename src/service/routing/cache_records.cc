@@ -17,6 +17,7 @@ static void visit_fields(StructFields& json, CachedTarget& target) {
 
 static void visit_fields(StructFields& json, CacheRecord& record) {
     json.required("epoch", record.epoch);
+    json.unless_empty("slot", record.slot);
     json.unless_empty("targets", record.targets);
     json.unless_empty("guarded-paths", record.guarded_paths, any_text);
 }

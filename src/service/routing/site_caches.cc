@@ -85,6 +85,21 @@ bool is_closed(const RoutingTable& table, const Application& application) {
     });
 }
 
+/// Gives the lowest free slot to each record that lacks a valid one of its own.
+void assign_slots(CacheRecords& records) {
+    std::set<std::uint32_t> taken;
+    for (auto& [application, record] : records) {
+        if (record.slot && (*record.slot > cache_slot_max || !taken.insert(*record.slot).second))
+            record.slot.reset();
+    }
+    std::uint32_t next = 0;
+    for (auto& [application, record] : records) {
+        if (record.slot) continue;
+        while (taken.contains(next)) ++next;
+        record.slot = next++;
+    }
+}
+
 }  // namespace
 
 bool wants_cache(const Options& options) {
@@ -173,12 +188,14 @@ void SiteCaches::update(RoutingTable& table, std::vector<CacheCandidate> targets
         return;
     std::ranges::sort(targets, {}, name_of_target);
     CacheRecords next;
+    std::vector<std::pair<Route*, const CacheRecord*>> cached;
     for (Route& route : table.routes) {
         if (!is_cacheable(route.application)) continue;
         const Application key = record_key(route.application);
         const auto known = records_.find(key);
         CacheRecord& record = next[key] = known == records_.end() ? CacheRecord() : known->second;
         follow_route(route, table, targets, present, record);
+        cached.emplace_back(&route, &record);
     }
     for (auto [application, record] : records_) {
         if (!is_closed(table, application) || present.is_guarded(application)) continue;
@@ -191,13 +208,20 @@ void SiteCaches::update(RoutingTable& table, std::vector<CacheCandidate> targets
         }
         next.emplace(application, std::move(record));
     }
+    assign_slots(next);
+    for (Route& route : table.offline) cached.emplace_back(&route, &next.at(route.application));
+    for (const auto& [route, record] : cached) route->cache.slot = record->slot.value_or(0);
     if (next != records_) ++revision_;
     records_ = std::move(next);
 }
 
 std::size_t SiteCaches::purge(const std::function<bool(const Application&)>& is_meant) {
     ++revision_;
-    return std::erase_if(records_, [&is_meant](const auto& each) { return is_meant(each.first); });
+    std::size_t purged = 0;
+    for (auto& [application, record] : records_) {
+        if (is_meant(application) && std::exchange(record.epoch, 0) != 0) ++purged;
+    }
+    return purged;
 }
 
 }  // namespace scrimp::service

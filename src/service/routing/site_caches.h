@@ -44,6 +44,9 @@ inline constexpr std::uint64_t cache_free_megabytes_min = 200;
 /// server.
 [[nodiscard]] RoutingTable with_offline_routes(RoutingTable table);
 
+/// Limits a slot that is read from a file, because the proxy has a zone for each lower slot too.
+inline constexpr std::uint32_t cache_slot_max = 65'535;
+
 struct CachedTarget {
     std::string member{};
     std::string address{};  ///< An IP address, or the path of a socket.
@@ -53,6 +56,7 @@ struct CachedTarget {
 
 struct CacheRecord {
     std::uint64_t epoch = 0;
+    std::optional<std::uint32_t> slot{};    ///< See RouteCache::slot. Records of 0.5.0 have none.
     std::set<CachedTarget> targets{};       ///< Those whose responses this epoch may contain.
     std::set<std::string> guarded_paths{};  ///< Of the application's other routes.
     friend bool operator==(const CacheRecord&, const CacheRecord&) = default;

@@ -5,6 +5,7 @@
 #include "service/application/access_control.h"
 #include "service/queries/list_fixture_test.h"
 #include "service/queries/purge.h"
+#include "service/routing/cache_records.h"
 #include "service/routing/registry.h"
 
 namespace scrimp::service {
@@ -177,6 +178,57 @@ TEST_F(CachedBlog, epochs_do_not_continue_from_a_stored_one_after_a_restart) {
     table.routes.push_back({.application = blog(), .upstreams = {}});
     caches.update(table, {}, SiteCaches::Present());
     EXPECT_EQ(table.routes[0].cache.epoch, least + 11);
+}
+
+class CacheSlots : public testing::Test {
+  protected:
+    using Slots = std::vector<std::uint32_t>;
+
+    static Application site(std::size_t index) {
+        Application application = make_applications("site" + std::to_string(index), 1).front();
+        application.application_port = discard_port;
+        application.options = SharedOptions(Options{.cache = true});
+        return application;
+    }
+
+    /// Returns the slots of the routed sites, followed by those of the offline ones.
+    Slots slots(const std::vector<std::size_t>& routed, const std::vector<std::size_t>& away = {}) {
+        RoutingTable table;
+        for (const std::size_t each : routed) table.routes.push_back({site(each), {}});
+        for (const std::size_t each : away) table.closed.push_back(site(each));
+        caches_.update(table, {},
+                       {.is_member = [](const auto&) { return false; },
+                        .is_guarded = [](const auto&) { return false; },
+                        .is_away = [](const auto&) { return true; }});
+        Slots found;
+        for (const Route& route : with_offline_routes(table).routes)
+            found.push_back(route.cache.slot);
+        return found;
+    }
+
+    SiteCaches caches_;
+};
+
+TEST_F(CacheSlots, a_site_keeps_its_slot_and_a_new_one_gets_the_lowest_free_one) {
+    EXPECT_EQ(slots({1, 2, 3}), (Slots{0, 1, 2}));
+    EXPECT_EQ(slots({3}, {1}), (Slots{2, 0}));
+    EXPECT_EQ(slots({0, 2, 3}, {1}), (Slots{1, 3, 2, 0}));
+    EXPECT_EQ(caches_.purge([](const Application&) { return true; }), 4U);
+    EXPECT_EQ(slots({2, 3}), (Slots{3, 2}));
+
+    Json stored = Json::object();
+    write_cache_records(stored, caches_.records());
+    caches_ = {};
+    caches_.restore(read_cache_records(stored));
+    EXPECT_EQ(slots({0, 2, 3}), (Slots{0, 3, 2}));
+}
+
+TEST_F(CacheSlots, stored_records_without_a_valid_slot_get_distinct_ones) {
+    caches_.restore({{site(0), {.epoch = 1}},
+                     {site(1), {.epoch = 2, .slot = 0}},
+                     {site(2), {.epoch = 3, .slot = 0}},
+                     {site(3), {.epoch = 4, .slot = cache_slot_max + 1}}});
+    EXPECT_EQ(slots({0, 1, 2}, {3}), (Slots{1, 0, 2, 3}));
 }
 
 TEST(CacheSpace, needs_100_megabytes_and_1000_inodes_if_those_are_counted) {
