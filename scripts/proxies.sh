@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 folder=$PWD/build/proxies
 suites=("${@:-contract}")
-[ $# -gt 0 ] || suites+=(access_log applications_contract front_contract headers nginx_passwords)
+[ $# -gt 0 ] || suites+=(access_log applications_contract cache front_contract headers nginx_passwords)
 packages=nginx,libnginx-mod-stream,haproxy,caddy,python3,curl,openssl,ca-certificates,iproute2,procps,goaccess
 results=()
 

@@ -14,89 +14,133 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from harness.cached_site import BLOG, CachedSiteCase, page
+from harness.cached_site import (ALICE, BLOG, BOB, BROWSER, HOUR, SECOND, CachedSiteCase,
+                                 outlast_a_second, page)
 from harness.cluster import ENGINES, Cluster
 from harness.wait import wait_until
 
-HOUR, SECOND = "Cache-Control: max-age=3600", "Cache-Control: max-age=1"
 PUBLIC = "Cache-Control: public, max-age=3600"
-ALICE, BOB = {"Cookie": "session=alice"}, {"Cookie": "session=bob"}
 COPIES = "Visitors receive cached copies"
 
 
-def outlast_a_second():
-    time.sleep(2.1)  # nginx counts whole seconds, and includes the last one.
+def expires(seconds):
+    return "Expires: " + email.utils.formatdate(time.time() + seconds, usegmt=True)
 
 
 class Responses(CachedSiteCase):
     def test_the_application_decides_what_is_stored(self):
         self.serve(cache=True)
-        tomorrow = "Expires: " + email.utils.formatdate(time.time() + 86400, usegmt=True)
-        for headers, query, is_stored in (
-                ([HOUR], {}, True), ([tomorrow], {}, True), ([HOUR], {"status": 404}, True),
-                (["Cache-Control: max-age=0, s-maxage=60"], {}, True),
-                ([], {}, False), (["Expires: 0"], {}, False),
-                (["Cache-Control: max-age=60, s-maxage=0"], {}, False),
-                ([HOUR, "Cache-Control: private"], {}, False),
-                (["Cache-Control: No-Store, max-age=60"], {}, False),
-                (["Cache-Control: no-cache", tomorrow], {}, False),
-                ([PUBLIC, "Set-Cookie: a=b"], {}, False), ([HOUR, "Vary: *"], {}, False),
-                (["Cache-Control: private", "X-Accel-Expires: 60"], {}, False),
-                ([HOUR, "Vary: X-Real-IP"], {}, False),
-                ([HOUR, "X-Accel-Buffering: no"], {}, False),
-                ([HOUR], {"size": 10_000_000}, False)):
+        json_type, year = "Content-Type: application/json", 365 * 86400
+        # EXPIRED means that the copy is kept only for outages.
+        for headers, query, source, reason in (
+                ([HOUR], {}, "HIT", None), ([HOUR], {"status": 404}, "HIT", None),
+                (["Cache-Control: max-age=0, s-maxage=60"], {}, "HIT", None),
+                ([expires(year)], {}, "HIT", None), ([expires(-year)], {}, "MISS", "no-cache"),
+                (["Expires: 0"], {}, "MISS", "no-cache"),
+                ([], {}, "EXPIRED", "no-lifetime"), ([json_type], {}, "MISS", "no-lifetime"),
+                ([json_type, "Cache-Control: max-age=0"], {}, "EXPIRED", "no-lifetime"),
+                (["Cache-Control: max-age=60, s-maxage=0"], {}, "MISS", "no-cache"),
+                ([HOUR, "Cache-Control: private"], {}, "MISS", "private"),
+                (["Cache-Control: No-Store, max-age=60"], {}, "MISS", "no-store"),
+                (["Cache-Control: no-cache", expires(year)], {}, "MISS", "no-cache"),
+                ([PUBLIC, "Set-Cookie: a=b"], {}, "MISS", "set-cookie"),
+                (["Cache-Control: private", "X-Accel-Expires: 60"], {}, "MISS", "private"),
+                ([HOUR, "Vary: *"], {}, "MISS", "vary"),
+                ([HOUR, "Vary: X-Real-IP"], {}, "MISS", "vary"),
+                ([HOUR, "Vary: Accept"], {"status": 404}, "MISS", "vary"),
+                ([HOUR, "Age: 5"], {}, "MISS", "age"), ([HOUR], {"status": 403}, "MISS", "status"),
+                ([HOUR, "X-Accel-Buffering: no"], {}, "MISS", "size"),
+                ([HOUR], {"size": 10_000_000}, "MISS", "size")):
             with self.subTest(headers=headers, query=query):
                 url = self.stored(*headers, **query)
                 second = self.get(url)
-                self.assertEqual(second.headers["x-cache-status"], "HIT" if is_stored else "MISS")
+                self.assertEqual([second.headers.get(f"x-cache-{each}")
+                                  for each in ("status", "reason")], [source, reason])
                 sent = [each.split(": ")[1] for each in headers if each.startswith("Cache-Control")]
                 self.assertEqual(second.headers.get("cache-control", ""), ", ".join(sent))
                 self.assertEqual([name for name in second.headers if "scrimp" in name], [])
                 self.assertEqual(second.headers["x-content-type-options"], "nosniff")
-        url = self.stored(HOUR, "Vary: Accept-Language")
+        url = self.stored(HOUR, "Vary: Cookie, Accept-Language")
         self.assertEqual([self.origin(url, {"Accept-Language": each}) for each in "aba"],
                          ["MISS", "MISS", "HIT"])
-        url = self.stored(SECOND, 'ETag: "v1"')
-        outlast_a_second()
-        self.assertEqual((self.origin(url), self.get(url).body), ("REVALIDATED", "v1 for anybody"))
-        self.assertEqual(self.get(url, {"If-None-Match": '"v1"'}).status, 304)
         uncached = page("Cache-Control: no-cache")
         self.assertEqual(self.get(uncached, {"If-None-Match": '"v1"'}).status, 304)
         self.assert_nginx_whole()
-        self.assertNotRegex(self.cluster.nginx.log(), r"\[warn\]|invalid header")
+        self.assertNotRegex(self.cluster.nginx.log(), r"\[(warn|error)\]")
+
+    def test_an_updated_copy_has_a_new_date(self):
+        self.serve(cache=True)
+        url = page(SECOND, 'ETag: "v1"')
+        first = self.get(url)
+        outlast_a_second()
+        self.assertEqual(self.get(url, {"If-None-Match": '"v1"'}).status, 304)
+        self.blog.stop()
+        copy = self.get(url)
+        self.assertEqual(copy.body, "v1 for anybody")
+        self.assertGreater(*(email.utils.parsedate_to_datetime(each.headers["date"])
+                             for each in (copy, first)))
+
+    def test_only_an_immutable_file_or_the_owner_gets_more_than_30_seconds(self):
+        self.serve(**{"cache-lifetime": "1h"})
+        for headers in ([HOUR], ["Cache-Control: s-maxage=29"], [f"{HOUR}, immutable"], []):
+            self.stored(*headers, path="/timed")
+
+        def lifetimes():
+            texts = map(pathlib.Path.read_bytes, self.cache_folder().glob("*/?/" + 32 * "?"))
+            return sorted(int(re.search(rb"X-Accel-Expires: (\d+)", each)[1])
+                          for each in texts if b"/timed" in each)
+
+        wait_until(lambda: len(lifetimes()) == 4, 20, "the copies are stored")
+        self.assertEqual(lifetimes(), [29, 30, 3600, 3600])
 
     def test_the_owners_lifetime_applies_only_to_public_pages_without_one(self):
         self.serve(**{"cache-lifetime": "1h"})
-        self.assertEqual(self.origin(self.stored()), "HIT")
+        for headers in ([], ["Cache-Control: public, max-age=0"]):
+            self.assertEqual(self.origin(self.stored(*headers)), "HIT")
         for headers, query in ((["Cache-Control: private"], {}), (["Set-Cookie: a=b"], {}),
-                               (["Cache-Control: max-age=0"], {}), (["Pragma: no-cache"], {}),
+                               (["Cache-Control: max-age=0, must-revalidate"], {}),
+                               (["Pragma: no-cache"], {}),
                                (["Expires: Thu, 19 Nov 1981 08:52:00 GMT"], {}),
                                ([], {"status": 302}), ([], {"status": 403}), ([], {"status": 500})):
             self.assertEqual(self.origin(self.stored(*headers, **query)), "MISS", (headers, query))
-        url = page()
-        self.assertEqual([self.get(url, each).body for each in (ALICE, BOB, None, ALICE)],
-                         [f"v1 for {each}" for each in
-                          ("session=alice", "session=bob", "anybody", "session=alice")])
 
-    def test_an_identified_visitor_shares_only_explicitly_public_responses(self):
+    def test_an_identified_visitor_neither_reads_nor_fills_the_cache(self):
+        self.serve(**{"cache-lifetime": "1h"})
+        for name, value in (("Authorization", "a"), *(("Cookie", each) for each in (
+                "s=1", "_ga=1; s=1", "s=1; _ga=1", "_ga=1,s=1", "_ga=1 s=1", "_gateway=1"))):
+            url = page(PUBLIC)
+            responses = [self.get(url, each) for each in ({name: value}, {}, {name: value})]
+            self.assertEqual([each.body for each in responses],
+                             [f"v1 for {value}", "v1 for anybody", f"v1 for {value}"])
+            self.assertEqual(responses[0].headers["x-cache-reason"],
+                             "cookie" if name == "Cookie" else "header")
+
+    def test_analytics_and_tracking_do_not_prevent_a_hit(self):
         self.serve(cache=True)
-        for name in ("Cookie", "Authorization"):
-            url = self.stored(HOUR)
-            self.assertEqual([self.origin(url, {name: each}) for each in "aab"], 3 * ["MISS"])
-            self.assertEqual(self.get(url).body, "v1 for anybody")
-        url = page(PUBLIC)
-        self.assertEqual([self.origin(url, each) for each in (ALICE, BOB)], ["MISS", "HIT"])
-        self.assertEqual(self.get(url).body, "v1 for anybody")
-        for headers in ([PUBLIC, "Vary: Cookie"], ["Cache-Control: max-age=60, x=public"]):
-            url = page(*headers)
-            self.assertEqual([self.origin(url, ALICE) for _ in range(2)], 2 * ["MISS"], headers)
+        url = page(HOUR, "Vary: Cookie")
+        responses = [self.get(f"{url}&utm_source=news&fbclid={each}", {
+            "Cookie": f"_ga=GA1.1.{each}; _ga_AB12=GS1.{each}",
+            "Referer": f"https://{BLOG}/reset?token={each}"}) for each in range(2)]
+        self.assertEqual([(each.headers["x-cache-status"], each.headers["vary"])
+                          for each in responses], [("MISS", "Cookie"), ("HIT", "Cookie")])
+        received, = self.blog.received(url)
+        self.assertNotRegex(str(received), "_ga|token")
+        self.assertEqual(self.origin(f"{url}&fbclid=1&id=2"), "MISS")
+
+    def test_the_links_of_next_js_have_their_own_copies(self):
+        self.serve(cache=True)
+        url = self.stored(HOUR, "Vary: rsc, next-router-state-tree, next-router-prefetch")
+        self.assertEqual([self.origin(url, {"RSC": "1", "Next-Url": each}) for each in "aba"],
+                         ["MISS", "MISS", "HIT"])
+        self.assertEqual([each["Next-Url"] for each in self.blog.received(url)], [None, "a", "b"])
 
     def test_a_request_with_an_unknown_header_neither_reads_nor_fills_the_cache(self):
         self.serve(**{"cache-lifetime": "1h"})
-        for name in ("X-Api-Key", "X-Session", "Token"):
+        for name in ("X-Api-Key", "X-Session", "Token", "X-Requested-With"):
             url = page(PUBLIC)
             sources = [self.origin(url, each) for each in ({name: "a"}, {}, {name: "b"}, {})]
             self.assertEqual(sources, ["BYPASS", "MISS", "BYPASS", "HIT"], name)
+            self.assertEqual(self.get(url, {name: "b"}).headers["x-cache-reason"], "header")
         self.assertEqual(self.origin(url, {"User-Agent": "a", "Sec-Fetch-Dest": "document"}), "HIT")
 
     def test_response_headers_do_not_make_a_private_page_public(self):
@@ -138,26 +182,22 @@ class Responses(CachedSiteCase):
     def test_one_copy_serves_clients_with_and_without_compression(self):
         self.serve(cache=True)
         for first in ("gzip, br", "identity"):
-            url = page(HOUR, size=5000)
+            url = page(HOUR, "Vary: Accept-Encoding", size=5000)
             self.get(url, {"Accept-Encoding": first})
             self.assertEqual(self.get(url).body.strip(), "v1 for anybody")
-            with self.cluster.client.open(BLOG, self.cluster.nginx.https_port) as connection:
-                connection.sendall(
-                    f"GET {url} HTTP/1.1\r\nHost: {BLOG}:{self.cluster.nginx.https_port}\r\n"
-                    "Accept-Encoding: gzip\r\n\r\n".encode())
+            with self.send(url, "Accept-Encoding: gzip") as connection:
                 response = http.client.HTTPResponse(connection)
                 response.begin()
                 self.assertEqual(len(gzip.decompress(response.read())), 5000)
-                self.assertEqual(response.getheader("Vary"), "Accept-Encoding")
+                self.assertIn("Accept-Encoding", response.getheader("Vary"))
             self.assertEqual(len(self.blog.received(url)), 1)
 
     def test_streams_and_uploads_pass(self):
         self.serve(**{"cache-lifetime": "1h"})
         for kind, accept in (("text/event-stream", "text/event-stream"), ("text/plain", "*/*"),
-                             ("text/event-stream", "*/*"), ("application/x-ndjson", "*/*")):
-            with self.cluster.client.open(BLOG, self.cluster.nginx.https_port, 20) as connection:
-                connection.sendall(f"GET {page(f'Content-Type: {kind}', chunked=1)} HTTP/1.1\r\n"
-                                   f"Host: {BLOG}\r\nAccept: {accept}\r\n\r\n".encode())
+                             ("text/event-stream", "*/*"), ("application/json", "*/*")):
+            url = page(f"Content-Type: {kind}", chunked=1)
+            with self.send(url, f"Accept: {accept}") as connection:
                 response = http.client.HTTPResponse(connection)
                 response.begin()
                 self.assertEqual(response.read(14), b"v1 for anybody")  # The stream is still open.
@@ -209,6 +249,8 @@ class Settings(CachedSiteCase):
         self.assertEqual([self.origin(url, each) for each in (forwarded, forwarded, None)],
                          ["MISS", "HIT", "MISS"])
         self.assertLessEqual(forwarded.items(), dict(self.blog.received(url)[0]).items())
+        local = {**forwarded, "X-Forwarded-For": "192.168.1.9"}
+        self.assertEqual([self.origin(url, local) for _ in range(2)], ["MISS", "HIT"])
 
     def test_the_operators_own_cache_settings_do_not_apply(self):
         main = pathlib.Path(self.cluster.nginx.main)
@@ -237,17 +279,17 @@ class Settings(CachedSiteCase):
                         for each in threads.map(self.get, 20 * [url])}
 
         wait_until(lambda: (200, "BYPASS") in rush(), 30, "the page skips the cache")
-        self.assertIn((503, None), rush())
+        wait_until(lambda: (503, "BYPASS") in rush(), 30, "the limit applies")
 
     def test_a_local_program_cannot_guess_the_origin(self):
         self.serve(cache=True)
         text = pathlib.Path(self.cluster.nginx.target).read_text()
-        epoch = int(re.search(r'proxy_cache_key "v2 (\d+)', text)[1])
+        epoch = int(re.search(r"server_name _(\d+)0000[.]", text)[1])
         self.assertGreater(epoch, 2 ** 51)
-        for guess, status in ((epoch, 200), (epoch + 1, 204)):
-            origin = http.client.HTTPConnection("127.84.0.0", self.cluster.nginx.http_port)
-            with contextlib.closing(origin):
-                origin.request("GET", "/", headers={"Host": f"_{guess}00000.0.{BLOG}"})
+        address = re.search(r"listen (127[.]85[.]\S+) default_server", text)[1]
+        for guess, status in ((epoch, 200), (epoch + 1, 590)):
+            with contextlib.closing(http.client.HTTPConnection(address)) as origin:
+                origin.request("GET", "/", headers={"Host": f"_{guess}0000.{BLOG}"})
                 self.assertEqual(origin.getresponse().status, status)
 
     def test_no_request_fails_when_the_cache_is_switched_or_emptied(self):
@@ -323,17 +365,44 @@ class Outages(CachedSiteCase):
     def prepare(self):
         self.serve(cache=True)
         self.url = self.stored(SECOND)
+        self.files = [self.stored(f"Content-Type: {kind}", f"Cache-Control: {control}")
+                      for kind, control in (("text/html", "public, max-age=0"),
+                                            ("text/css", "no-cache"),
+                                            ("image/png", "max-age=1, must-revalidate"))]
         self.forbidden = [self.stored(f"{SECOND}, {each}")
                           for each in ("must-revalidate", "no-store", "private")]
         outlast_a_second()
 
     def assert_copies(self, status=503):
-        copy = self.get(self.url)
-        self.assertEqual((copy.status, copy.body, copy.headers.get("x-cache-status")),
-                         (200, "v1 for anybody", "STALE"))
-        self.assertEqual([self.get(url).status for url in (*self.forbidden, page(HOUR))],
-                         4 * [status])
-        self.assertEqual(self.get(self.url, ALICE).status, status)
+        # An identified browser receives the application's own errors.
+        for visitor in (None, *([{**ALICE, **BROWSER}] if status == 503 else [])):
+            for url in (self.url, *self.files):
+                copy = self.get(url, visitor)
+                self.assertEqual((copy.status, copy.body, copy.headers.get("x-cache-status")),
+                                 (200, "v1 for anybody", "STALE"))
+                self.assertEqual(copy.headers["cache-control"] == "no-store", bool(visitor))
+            self.assertEqual([self.get(url, visitor).status
+                              for url in (*self.forbidden, page(HOUR))], 4 * [status])
+        for script in (ALICE, {"Token": "a", "Accept": "text/html", "Sec-Fetch-Dest": "empty"}):
+            self.assertEqual(self.get(self.url, script).status, status)
+        self.assertEqual(self.get(self.url, BROWSER, method="POST", body=b"a").status, status)
+
+    def test_a_withdrawn_page_never_comes_back(self):
+        self.serve(cache=True)
+        changes = ((404, ["Cache-Control: no-cache, must-revalidate, max-age=0"]), (410, []),
+                   (403, []), (404, [HOUR, "Vary: Accept-Language"]), (302, ["Location: /login"]),
+                   (200, ["Set-Cookie: s=1"]), (200, ["Cache-Control: private"]))
+        urls = [self.stored(SECOND, "Vary: Accept-Language") for _ in changes]
+        german = {"Accept-Language": "de"}
+        self.assertEqual({self.origin(url, german) for url in urls}, {"MISS"})
+        outlast_a_second()
+        self.blog.version = "v2"
+        for url, (self.blog.status, self.blog.headers) in zip(urls, changes):
+            response = self.get(url, german)
+            self.assertEqual((response.status, response.body), (self.blog.status, "v2 for anybody"))
+        self.blog.stop()
+        for visitor in (None, german, {**ALICE, **BROWSER}):
+            self.assertEqual([self.get(url, visitor).status for url in urls], len(urls) * [503])
 
     def test_copies_are_served_while_the_application_fails(self):
         self.prepare()
@@ -354,6 +423,7 @@ class Outages(CachedSiteCase):
         self.wait_status("down", COPIES)
         self.cluster.wait_quiet()
         self.assertEqual(self.origin(url), "STALE")  # The usual timeout is an hour.
+        self.assertEqual(self.origin(url, {**ALICE, "Sec-Fetch-Dest": "script"}), "STALE")
 
     def test_copies_outlast_the_backend_and_a_reboot_of_the_balancer(self):
         self.prepare()
@@ -393,8 +463,7 @@ class FullDisk(CachedSiteCase):
     def test_a_full_disk_costs_only_the_cache(self):
         if os.geteuid() != 0:
             self.skipTest("only root may mount a file system")
-        target = pathlib.Path(self.cluster.nginx.target)
-        folder = target.with_name(f".{target.name}.cache")
+        folder = self.cache_folder()
         folder.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=300m", "none", folder], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", folder], check=True)

@@ -152,10 +152,10 @@ void open_loopback_server(Text& text, const RenderOptions& options, std::string_
 }
 
 /// nginx does not notice that a visitor has left while it fetches a copy. Such requests therefore
-/// have a low limit, and further ones are forwarded without the cache.
+/// get only a part of the site's share, and further ones are forwarded without the cache.
 void write_fetch_limit(Text& text, const RenderOptions& options) {
     text.line(fmt::format("limit_conn scrimp_cache_fetches {};",
-                          std::max(1U, site_share(options.request_capacity).dynamic / 16)));
+                          std::max(1U, site_share(options.request_capacity).ordinary / 5)));
     text.line(fmt::format("limit_conn_status {};", judge_rejects_status));
     text.line("limit_conn_log_level info;");
     text.line("limit_conn_dry_run off;");

@@ -15,18 +15,26 @@ from .node import Node, application, scrimplb
 from .wait import wait_until
 
 BLOG = "blog.scrimp.test"
+HOUR, SECOND = "Cache-Control: max-age=3600", "Cache-Control: max-age=1"
+ALICE, BOB = {"Cookie": "session=alice"}, {"Cookie": "session=bob"}
+BROWSER = {"Accept": "text/html", "Sec-Fetch-Dest": "document"}
 _NUMBERS = itertools.count()
 
 
+def outlast_a_second():
+    time.sleep(2.1)  # nginx counts whole seconds, and includes the last one.
+
+
 def page(*headers, path="/page", **query):
-    """Returns a new URL whose response has these headers. `query` may have status, delay, size and
-    chunked."""
+    """Returns a new URL whose response has these headers. `query` may have status, delay, size,
+    chunked, hangs and endless."""
     words = urllib.parse.urlencode({"n": next(_NUMBERS), "h": headers, **query}, doseq=True)
     return f"{path}?{words}"
 
 
 class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
 
     def respond(self):
         site = self.server.site
@@ -35,12 +43,14 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         site.requests.append((self.path, self.headers))
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         site.is_running.wait()
+        if "hangs" in query:
+            return site.ends_streams.wait()
         time.sleep(float(query.get("delay", [0])[0]))
         status = site.status or int(query.get("status", [200])[0])
         if status == 200 and self.headers.get("If-None-Match") == f'"{site.version}"':
             status = 304
         self.send_response(status)
-        for header in query.get("h", []) if not site.status else []:
+        for header in query.get("h", []) if not site.status else site.headers:
             self.send_header(*header.split(": ", 1))
         if "Content-Type" not in "".join(query.get("h", [])):
             self.send_header("Content-Type", "text/html")
@@ -50,6 +60,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             self.send_header("Transfer-Encoding", "chunked")
             self.end_headers()
             self.wfile.write(b"%x\r\n%s\r\n" % (len(body), body))
+            while "endless" in query:
+                self.wfile.write(b"%x\r\n%s\r\n" % (len(body), body))
             site.ends_streams.wait()
             return self.wfile.write(b"0\r\n\r\n")
         if status != 304:
@@ -75,6 +87,7 @@ class Blog:
     def __init__(self, address, version):
         self.address, self.port, self.version, self.status = address, 0, version, 0
         self.requests, self.connections = [], []
+        self.headers = []  # With `status`, they replace those of the query.
         self.is_running, self.ends_streams = threading.Event(), threading.Event()
         self.is_running.set()
         self.start()
@@ -141,6 +154,18 @@ class CachedSiteCase(ClusterCase):
         url = page(*headers, **query)
         self.assertEqual(self.origin(url), "MISS")
         return url
+
+    def cache_folder(self):
+        target = pathlib.Path(self.cluster.nginx.target)
+        return target.with_name(f".{target.name}.cache")
+
+    def send(self, url, *headers):
+        """Returns a connection on which the request is under way."""
+        port = self.cluster.nginx.https_port
+        connection = self.cluster.client.open(BLOG, port)
+        connection.sendall("\r\n".join(
+            (f"GET {url} HTTP/1.1", f"Host: {BLOG}:{port}", *headers, "", "")).encode())
+        return connection
 
     def wait_status(self, *parts):
         def has_all():
