@@ -120,11 +120,11 @@ class Responses(CachedSiteCase):
         url = page(HOUR, "Vary: Cookie")
         responses = [self.get(f"{url}&utm_source=news&fbclid={each}", {
             "Cookie": f"_ga=GA1.1.{each}; _ga_AB12=GS1.{each}",
-            "Referer": f"https://{BLOG}/reset?token={each}"}) for each in range(2)]
+            "Referer": f"https://{BLOG}/reset/token{each}"}) for each in range(2)]
         self.assertEqual([(each.headers["x-cache-status"], each.headers["vary"])
                           for each in responses], [("MISS", "Cookie"), ("HIT", "Cookie")])
         received, = self.blog.received(url)
-        self.assertNotRegex(str(received), "_ga|token")
+        self.assertEqual((received["Cookie"], received["Referer"]), (None, f"https://{BLOG}/"))
         self.assertEqual(self.origin(f"{url}&fbclid=1&id=2"), "MISS")
 
     def test_the_links_of_next_js_have_their_own_copies(self):

@@ -67,9 +67,9 @@ map $request_uri $scrimp_uri {{
     "~^(?<scrimp_kept>[^?]*+)[?](?:{1}(?:&|\z)){{1,12}}\z" $scrimp_kept;
     "~^(?<scrimp_kept>[^?]*+[?].*?)(?:&{1}){{1,12}}\z" $scrimp_kept;
 }}
-# The query of another page may contain a secret.
+# The path and query of another page may contain a secret.
 map $http_referer $scrimp_referer {{
-    "~^(?<scrimp_kept>[^?]*)" $scrimp_kept;
+    "~^(?<scrimp_kept>https?://[^/?@]*+)(?:/|$)" $scrimp_kept/;
 }}
 # One copy serves all clients, because nginx can compress and decompress it.
 map $http_accept_encoding $scrimp_cache_encoding {{
