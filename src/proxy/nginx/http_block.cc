@@ -19,6 +19,7 @@ constexpr std::string_view stream_block = " (and there is no stream block)";
 constexpr std::string_view stream_limit = " (and the stream block limits connections)";
 constexpr std::string_view linked_logs = " (and the logs have links)";
 constexpr std::string_view error_log_level = " error_log ";
+constexpr std::string_view loopback_port_words = " loopback port ";
 
 std::string read_error_level(std::string_view line) {
     for (const std::string_view level : nginx_error_levels) {
@@ -39,6 +40,13 @@ std::optional<std::chrono::milliseconds> read_lifetime(std::string_view line) {
     return std::chrono::milliseconds{*count};
 }
 
+std::uint16_t read_loopback_port(std::string_view line) {
+    const std::size_t at = line.find(loopback_port_words);
+    if (at == std::string_view::npos) return 0;
+    line.remove_prefix(at + loopback_port_words.size());
+    return ascii::parse_integer<std::uint16_t>(take_until(line, ' ')).value_or(0);
+}
+
 /// Reads the first line that begins with `mark` and the sentence. Lines of nginx and quoted values
 /// begin otherwise.
 std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view mark) {
@@ -57,7 +65,8 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
                          .sizes_variables = has(variables_size),
                          .short_lifetime = read_lifetime(line),
                          .links_logs = has(linked_logs),
-                         .error_level = read_error_level(line)};
+                         .error_level = read_error_level(line),
+                         .loopback_port = read_loopback_port(line)};
     }
     return std::nullopt;
 }
@@ -80,6 +89,8 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.short_lifetime)
         sentence.append(lifetime_ms).append(std::to_string(http.short_lifetime->count()));
     if (!http.error_level.empty()) sentence.append(error_log_level).append(http.error_level);
+    if (http.loopback_port != 0)
+        sentence.append(loopback_port_words).append(std::to_string(http.loopback_port));
     if (http.links_logs) sentence += linked_logs;
     return sentence + (http == NginxHttp{} ? " nothing for us" : "");
 }

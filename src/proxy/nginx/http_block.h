@@ -7,6 +7,7 @@
 
 #include <array>
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,6 +38,7 @@ struct NginxHttp {
     bool links_logs = false;  ///< The link for the access log exists (proxy/nginx/logs.h).
     /// The level of the operator's error_log, if the link for that log exists too.
     std::string error_level{};
+    std::uint16_t loopback_port = 0;  ///< Replaces the default of proxy/nginx/loopback.h.
     friend bool operator==(const NginxHttp&, const NginxHttp&) = default;
 };
 
