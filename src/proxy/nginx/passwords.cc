@@ -34,6 +34,11 @@ int hashes_per_minute(int cost) {
     return cheap_hashes_per_minute >> (cost - cheap_hash_cost);
 }
 
+/// A site's first checks use at most this rate, which leaves room for the other sites.
+int site_hashes_per_minute(int cost) {
+    return hashes_per_minute(cost) / 2;
+}
+
 /// Each waiting check holds connections, so a queue has at most 64, or those of 30 seconds.
 int queue_length(int per_minute) {
     return std::min(64, per_minute / 2);
@@ -68,6 +73,11 @@ void write_cost_zones(Text& text, int cost) {
                           hashes_per_minute(cost)));
     text.line(fmt::format("limit_req_zone {} zone=scrimp_slow_lane_{}:512k rate={}r/m;", key, cost,
                           hashes_per_minute(cost) / 4));
+    text.open(fmt::format("map {0} {0}_site", key));
+    text.line("1 $http_scrimp_realm;");
+    text.close();
+    text.line(fmt::format("limit_req_zone {}_site zone=scrimp_site_hashes_{}:512k rate={}r/m;", key,
+                          cost, site_hashes_per_minute(cost)));
 }
 
 void write_hashing(Text& text, const RenderOptions& options, const std::set<int>& costs) {
@@ -112,12 +122,16 @@ void write_stages(Text& text, const RenderOptions& options, const std::set<int>&
         text.close();
     };
     text.open("location /");
+    write_line_if(text, "$scrimp_anonymous", "rewrite ^ /waited$uri last;");
     text.line("limit_req zone=scrimp_first_guesses burst=3 nodelay;");
     text.line("limit_req zone=scrimp_network_guesses burst=7 nodelay;");
+    for (const int cost : costs) {
+        text.line(fmt::format("limit_req zone=scrimp_site_hashes_{} burst={} delay=7;", cost,
+                              queue_length(site_hashes_per_minute(cost))));
+    }
     text.line("error_page 429 = @scrimp_slow_lane;");
-    write_hashing(text, options, costs);
-    text.close();
     // nginx applies limit_req once for each request, so each further stage needs a new one.
+    forward_to("waited");
     text.open("location @scrimp_slow_lane");
     forward_to("waiting");
     text.open("location /waiting/");

@@ -12,7 +12,8 @@
 //
 // The internal server spaces the hashes by twice their duration. A client that has needed several
 // hashes recently first waits in a slow lane, which uses at most a quarter of that rate. Guessers
-// therefore delay each other, but not a new visitor.
+// therefore delay each other, but not a new visitor. Many new clients of one site first wait in
+// that site's lane, which uses at most half of the rate, so they do not delay the other sites.
 #pragma once
 
 #include <string>
