@@ -13,11 +13,15 @@ from concurrent.futures import ThreadPoolExecutor
 from guard_bypass_test import Bypasses
 from harness import login
 from harness.case import WEB
-from harness.fleet import ENGINE, PATIENCE, VISITOR
+from harness.fleet import ENGINE, FAILED, PATIENCE, VISITOR
 from harness.proxy import read
 from harness.wait import wait_until
+from one_machine_test import OTHER
+from proxy_problems_test import hold_port
 
 OWNER, GUESSER = "192.0.2.1", "198.51.100.1"
+PORT = 488
+"""The default port of nginx's loopback servers."""
 
 
 def user(name, password):
@@ -91,8 +95,36 @@ class Remembering(PasswordCase):
         self.assertEqual(self.statuses("ann:secret", *wrong, "", "ann:secret"),
                          [200, *[401] * 7, 200])
         self.assertEqual(os.listdir(folder), [])
-        self.reload_with(self.lb.proxy.target, ":28783 max_fails", ":9 max_fails")
+        self.reload_with(self.lb.proxy.target, f":{PORT} max_fails", ":9 max_fails")
         self.assertEqual(self.statuses("ann:new", "ann:0", ""), [503] * 3)
+
+
+class LoopbackPort(PasswordCase):
+    def assert_password_works(self, port):
+        self.assertIn(f":{port} max_fails", self.lb.proxy.text())
+        self.assertEqual(self.statuses("ann:secret", "ann:wrong"), [200, 401])
+        self.assertEqual(self.lb.proxy.failed_reloads(), [])
+
+    def test_the_ports_of_a_program_and_of_a_site_are_skipped(self):
+        with self.lb.network.enter():
+            holder = hold_port(self, "0.0.0.0", PORT)
+        self.serve(self.lb, f"https://{OTHER}:{PORT + 1}")
+        self.serve_site()
+        self.assert_password_works(PORT + 2)
+        # Old workers would lose their server if it moved back.
+        holder.close()
+        self.lb.stop()
+        self.lb.start()
+        self.serve(self.lb, "third.scrimp.test")
+        self.assert_password_works(PORT + 2)
+
+    def test_a_later_site_with_that_port_is_rejected(self):
+        self.serve_site()
+        output = self.type(self.lb, "serve", f"https://{OTHER}:{PORT}", "8080", status=FAILED)
+        self.assertIn(f"TCP port {PORT} is already in use on lb1 (by nginx, for passwords and the "
+                      "cache). Choose another port.", " ".join(output.split()))
+        self.serve(self.lb, "third.scrimp.test")
+        self.assert_password_works(PORT)
 
 
 class Guessing(PasswordCase):
@@ -118,6 +150,16 @@ class Guessing(PasswordCase):
             page = pool.map(lambda _: self.get("ann:secret", Cookie="session=ann"), range(50))
         self.assertEqual({response.status for response in page}, {200})
         self.assertLess(len(responses()), len(guesses))
+
+    def test_a_first_login_does_not_wait_for_the_guessers_of_another_site(self):
+        # Nobody uses this hash, but its work factor slows all checks down to four a second.
+        costly = ("--basic-auth", "bob:$2y$11$" + "." * 53)
+        for domain in (WEB, OTHER):
+            self.serve_site(domain, *costly)
+        guesses = self.guess([f"198.51.100.{number}" for number in range(60)])
+        wait_until(lambda: sum(each.done() for each in guesses) >= 4, PATIENCE, "guesses end")
+        self.assertEqual(self.get("ann:secret", domain=OTHER).status, 200)
+        self.assertLess(sum(each.done() for each in guesses), 55)
 
 
 if __name__ == "__main__":

@@ -14,6 +14,7 @@
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
 #include "app/engines/nginx/log_links.h"
+#include "app/engines/nginx/loopback_port.h"
 #include "app/engines/nginx/shadow.h"
 #include "base/endpoint.h"
 #include "base/lines.h"
@@ -199,7 +200,8 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
                                const std::string& text) {
     NginxShadow shadow(main_file, request.candidate, request.target);
     std::string texts = text;
-    std::string served = read_whole(request.target);
+    const std::string installed = read_whole(request.target);
+    std::string served = installed;
     proxy::NginxHttp http = read_nginx_http(main_file, request.target);
     if (const auto stream = proxy::nginx_stream_in(text)) {
         const Result<bool> needs_block = check_streams(main_file, request.target, *stream);
@@ -210,6 +212,8 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
         texts += stream->contents;
         served += read_whole(stream->path);
     }
+    const std::set<std::string> listened = listen_addresses(texts);
+    http.loopback_port = choose_loopback_port(text, installed, listened, request.program);
     const auto main = shadow.build();
     if (!main) return tl::unexpected(main.error());
     prepare_nginx_logs(request, proxy::nginx_access_log_in(text), http);
@@ -220,9 +224,9 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
     CheckVerdict verdict{.said =
                              shadow.with_original_names(without_log_prefixes(judgement->output))};
     verdict.said.insert(0, explain_missing_module(verdict.said, shadow.targets()));
-    if (http != proxy::nginx_http_in(text)) {
-        verdict.said += proxy::nginx_http_sentence(http) + "\n";
-    }
+    const std::string settings =
+        http == proxy::nginx_http_in(text) ? "" : proxy::nginx_http_sentence(http) + "\n";
+    verdict.said += settings;
     if (judgement->status != 0) {
         if (const auto remedy = remedy_for(judgement->output); !remedy.empty()) {
             verdict.said.append(remedy).append("\n");
@@ -230,15 +234,13 @@ Result<CheckVerdict> ask_nginx(const CheckRequest& request, const std::string& m
         return verdict;
     }
     // Not earlier: during the test nginx itself listens on these ports for a moment.
-    const std::set<std::string> listened = listen_addresses(texts);
     const std::set<std::string> wanted = new_addresses(listened, served, /*udp=*/false);
     const std::set<std::string> wanted_udp =
         new_addresses(listen_addresses(texts, /*udp=*/true), served, /*udp=*/true);
-    const auto free =
-        check_ports(ports_of(wanted, /*udp=*/false), "nginx", request.program).and_then([&] {
-            return check_ports(ports_of(wanted_udp, /*udp=*/true), "nginx", request.program);
-        });
-    if (!free) return tl::unexpected(free.error());
+    Result<void> free = check_loopback_port(installed, listened);
+    if (free) free = check_ports(ports_of(wanted, /*udp=*/false), "nginx", request.program);
+    if (free) free = check_ports(ports_of(wanted_udp, /*udp=*/true), "nginx", request.program);
+    if (!free) return fail(settings + free.error().message);
     if (!accepts_lifted_rules(main_file, request, text, verdict.said)) return verdict;
     if (!shadow.bounds_old_workers()) verdict.said.append(request.main).append(unbounded_workers);
     const NginxIncludes includes(full_path(main_file).parent_path(), request.target);
