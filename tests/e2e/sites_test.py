@@ -3,6 +3,7 @@ latest change of its rules wins, and the absence of a machine opens nothing. SCR
 proxy."""
 
 import base64
+import json
 import os
 import re
 
@@ -10,6 +11,7 @@ from harness.case import WEB
 from harness.fleet import (DEGRADED, FAILED, OFFICE, PATIENCE, VISITOR, WELL, Balancer, FleetCase,
                            Host, site)
 from harness.node import scrimplb
+from harness.proxy import read
 from harness.size import slow
 from harness.wait import holds_for, wait_until
 
@@ -62,6 +64,17 @@ class WithoutBackend(FleetCase):
         balancer.stop()
         balancer.start()
         balancer.wait_status(DEGRADED, "no site is announced yet", "[no-backend]")
+
+    def test_a_balancer_keeps_its_members_on_disk_before_it_has_an_address(self):
+        balancer = self.balancer()
+        self.serving(balancer, 1, site(allow=[f"{VISITOR}/32"]))
+        balancer.stop()
+        balancer.config |= {"bind-address": "0.0.0.0", "resolver": "exec",
+                            "resolver-config": {"command": ["false"]}}
+        balancer.start()
+        balancer.stop()
+        stored = json.loads(read(os.path.join(balancer.config["state-dir"], "lb1.members.json")))
+        self.assertEqual([member["name"] for member in stored["members"]], ["b1"])
 
     def test_force_leave_of_a_backend_that_is_still_routed_keeps_its_guard(self):
         self.force_leave_guarded_backend(restarts=False)
@@ -326,6 +339,7 @@ class Configuration(FleetCase):
         self.backend("b2", site("others", "*.scrimp.test"))
         b1 = self.backend("b1", config={"backend-config": {"application-config-dir": folder}})
         balancer.wait_answer(403, BLOG)
+        self.wait_together()
         self.write("apps/blog.json", '{"name": "blog",, }')
         b1.stop()
         b1.start()

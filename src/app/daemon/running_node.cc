@@ -301,8 +301,9 @@ void RunningNode::close() {
 }
 
 RunningNode::Members RunningNode::members_to_remember() {
-    Members members;
-    if (session()) members = session()->members_to_remember();
+    // The file may be written before the first join, and must then keep the members that it had.
+    Members members =
+        session() ? session()->members_to_remember() : cluster_.remembered.value_or(Members());
     if (balancer() && backend() && session()) members.push_back(announcer_.as_member(endpoint()));
     if (balancer()) balancer()->registry().note_waiting(members);
     return members;
