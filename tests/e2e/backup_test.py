@@ -23,9 +23,9 @@ class Packages(TunnelCase):
         return (self.type(machine, "wg show scrimplb0 public-key"),
                 self.type(machine, "cat /var/lib/scrimplb-nginx/.scrimplb-certificates/*"))
 
-    def restore_on_a_new_machine(self, backup, restore, change="true"):
+    def restore_on_a_new_machine(self, backup, restore, change="true", then=None):
         old = self.set_up_balancer(BALANCER, VPS, flags="--tunnel")
-        self.add_served_home(old)
+        home = self.add_served_home(old)
         self.run_application(old, address="127.0.0.1")
         self.type(old, f"scrimplb serve {DOMAIN} 8080")
         self.type(old, f"echo sesame | scrimplb set {DOMAIN} basic-auth ann")
@@ -46,6 +46,8 @@ class Packages(TunnelCase):
         stop, _, set_up = blocks_of("upgrading.md", "Backup and restore")[1]
         for command in (stop, restore, change, set_up):
             self.run_on(new, command)
+        if then:
+            then(new, home)
         self.wait_for("the shop", lambda: self.visit(VPS, f"ann:sesame@{DOMAIN}"))
         self.assertIn("401", self.visit(VPS))
         self.wait_for("the photos", lambda: self.visit(VPS, PHOTOS))
@@ -62,6 +64,23 @@ class Packages(TunnelCase):
     def test_tar(self):
         (backup,), (_, restore, _) = blocks_of("upgrading.md", "Backup and restore")
         self.restore_on_a_new_machine(backup, restore)
+
+    def test_the_backend_joins_at_the_balancers_new_private_address(self):
+        """The firewall keeps the balancer from joining the backend. It also rejects the backend's
+        joins for as long as the tunnel still translates the old address."""
+        reject = "; ".join(
+            f"add chain ip mine {hook} {{ type filter hook {hook} priority -1; }}; "
+            f"add rule ip mine {hook} tcp dport 9999 reject with tcp reset"
+            for hook in ("input", "output"))
+
+        def allow_joins(new, home):
+            stored = home.file("/var/lib/scrimplb/tunnel.json")
+            self.wait_for("10.0.0.9:9999", stored.read_text)
+            self.type(new, "nft flush chain ip mine input")
+
+        (backup,), (_, restore, _) = blocks_of("upgrading.md", "Backup and restore")
+        self.restore_on_a_new_machine(backup, restore, f"nft 'add table ip mine; {reject}'",
+                                      allow_joins)
 
     def test_cp(self):
         self.restore_on_a_new_machine(command_of("upgrading.md", "cp -r --parents"),

@@ -1,5 +1,7 @@
 #include "app/cluster/seeding.h"
 
+#include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -43,7 +45,15 @@ Seeding::Seeding(boost::asio::io_context& loop, const Config& config, const Endp
 
 runtime::SeedCallbacks Seeding::callbacks() {
     return {
-        .fetch = [this](auto done) { means_.store->fetch(std::move(done)); },
+        .fetch =
+            [this](auto done) {
+                means_.store->fetch(
+                    [this, done = std::move(done)](Result<std::vector<Endpoint>> seeds) {
+                        if (seeds)
+                            std::ranges::copy(means_.further_seeds(), std::back_inserter(*seeds));
+                        done(std::move(seeds));
+                    });
+            },
         .publish =
             [this](auto done) {
                 // The resolver is asked for each publication, because the address may have changed.

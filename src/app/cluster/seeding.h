@@ -66,6 +66,8 @@ struct SeedingParts {
     runtime::GossipDriver& gossip;
     /// Called after each publication, successful or not: the publisher's status has changed.
     std::function<void()> published;
+    /// Returns the seeds that are tried in addition to those of the store.
+    std::function<std::vector<Endpoint>()> further_seeds;
 };
 
 /// The loop must not run after this object is destroyed.

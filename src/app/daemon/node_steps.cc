@@ -90,13 +90,16 @@ void RunningNode::join() {
         });
     }
     if (before) return cluster_.seeding->driver().handle_moved(endpoint(), endpoints_of(known));
-    cluster_.seeding =
-        std::make_unique<Seeding>(loop_, config_, endpoint(), known,
-                                  SeedingParts{.store = cluster_.store.get(),
-                                               .publisher = publisher(),
-                                               .advertised_address = *cluster_.address,
-                                               .gossip = *cluster_.gossip,
-                                               .published = [this] { status_.touch(); }});
+    cluster_.seeding = std::make_unique<Seeding>(
+        loop_, config_, endpoint(), known,
+        SeedingParts{
+            .store = cluster_.store.get(),
+            .publisher = publisher(),
+            .advertised_address = *cluster_.address,
+            .gossip = *cluster_.gossip,
+            .published = [this] { status_.touch(); },
+            .further_seeds =
+                [this] { return tunnel() ? tunnel()->seeds() : std::vector<Endpoint>(); }});
     cluster_.seeding->driver().start();
     runtime::notify_supervisor("READY=1");
 }

@@ -278,6 +278,15 @@ Endpoint TunnelDriver::route_to(const Endpoint& announced) const {
     return runtime::reached_at(aliases_, announced);
 }
 
+std::vector<Endpoint> TunnelDriver::seeds() const {
+    std::vector<Endpoint> seeds;
+    if (settings_.endpoint || !parts_.live.config().has_only_tunnel()) return seeds;
+    for (const TunnelPeer& balancer : balancers()) {
+        if (balancer.gossip) seeds.push_back(*balancer.gossip);
+    }
+    return seeds;
+}
+
 Endpoint TunnelDriver::entrance_of(const Endpoint& announced) const {
     for (const TunnelPeer& balancer : balancers()) {
         if (peers_.address_of(balancer).ip == route_to(announced).ip)

@@ -65,6 +65,9 @@ class TunnelDriver {
     [[nodiscard]] const service::TunnelPeers& peers() const { return peers_; }
     /// The address at which this node reaches the member that announces `announced`.
     [[nodiscard]] Endpoint route_to(const Endpoint& announced) const;
+    /// Returns the balancers' current gossip addresses on a backend that has only the tunnel. Its
+    /// configured seed is unreachable once that balancer announces another address.
+    [[nodiscard]] std::vector<Endpoint> seeds() const;
     /// Where this node reaches that balancer's proxy, which the tunnel does not admit it to.
     [[nodiscard]] Endpoint entrance_of(const Endpoint& announced) const;
     /// The forwarded ports that are in use.
