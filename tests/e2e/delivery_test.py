@@ -218,6 +218,13 @@ class Short(DeliveryCase):
     def test_a_balancer_that_is_well(self) -> None:
         self.assert_all_served(*self.start())
 
+    def test_a_backend_that_has_not_joined_does_not_claim_that_a_change_is_served(self) -> None:
+        backend = self.backend("b1", config=self.with_sites())
+        output = backend.must("set", domain("set"), "allow", OFFICE,
+                              "--config-file", backend.node.config_path)
+        self.assertIn("the change is not served yet; no balancer is known yet", output)
+        self.assertIn("read again; no balancer is known yet", backend.must("reload"))
+
     def test_a_slow_balancer(self) -> None:
         self.check_slow(*self.start())
 

@@ -265,6 +265,11 @@ AwaitedChange own_change(const NodeActions& acts, service::DeliveryScope scope, 
                 acts.deliveries != nullptr ? rollout_watched_longest : balancers_awaited_longest};
 }
 
+/// False on a backend that has not joined yet, whose change is not served anywhere.
+bool knows_balancer(const NodeActions& acts) {
+    return acts.refusals == nullptr || acts.refusals->knows_balancer();
+}
+
 /// Access rules of a balancer or of other backends may apply instead of ours.
 std::string reloaded_text(const NodeActions& acts) {
     const BalancerReports* const reports = acts.refusals;
@@ -277,7 +282,7 @@ std::string reloaded_text(const NodeActions& acts) {
         for (const Problem& each : acts.option_problems()) notes.push_back(each.text());
         if (!notes.empty()) return std::string(was_read) + "; " + notes.front();
     }
-    return std::string(was_read) + ", and is in force";
+    return std::string(was_read) + (knows_balancer(acts) ? ", and is in force" : "");
 }
 
 void reload(const NodeActions& acts, const admin::Request& request, const Reply& reply) {
@@ -310,7 +315,9 @@ void await_own_change(const NodeActions& acts, const admin::Request& request, co
     });
     if (!valid) return reply->send(admin::problem(400, valid.error().message));
     AwaitedChange change = own_change(acts, scope, "this machine has the change", is_dry_run);
-    change.success = [] { return "the change is served"; };
+    change.success = [&acts] {
+        return knows_balancer(acts) ? "the change is served" : "the change is not served yet";
+    };
     change.says_kept = false;
     change.timeout = timeout.value_or(change.timeout);
     AdminProgress progress(reply);

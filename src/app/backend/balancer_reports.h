@@ -52,6 +52,7 @@ class BalancerReports {
     /// With `is_dry_run`, they must also be able to confirm the next one.
     [[nodiscard]] service::DeliveryReader watch(service::DeliveryScope scope,
                                                 bool is_dry_run = false);
+    [[nodiscard]] bool knows_balancer() const { return deliveries_.knows_balancer(); }
     /// Returns one problem for each balancer that does not serve the announcement.
     [[nodiscard]] std::vector<Problem> delivery_problems() const { return deliveries_.problems(); }
     /// Of the other living balancers. `member_name` is the balancer's.

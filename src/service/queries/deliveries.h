@@ -92,6 +92,8 @@ class Deliveries {
     [[nodiscard]] std::optional<AskDelivery> poll_action() { return actions_.take(); }
     [[nodiscard]] Instant next_deadline() const;
 
+    /// Without a balancer, outcome() is Served, because there is nobody to wait for.
+    [[nodiscard]] bool knows_balancer() const { return !balancers_.empty(); }
     /// For a command that began at `since`. Only answers to questions since then count.
     [[nodiscard]] Delivery outcome(Instant since, const DeliveryScope& scope) const;
     /// Like outcome(), but fails if a balancer has confirmed this announcement and could not
