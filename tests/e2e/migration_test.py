@@ -10,12 +10,14 @@ are counted. Every other one must be answered.
 import contextlib
 import json
 import os
+import re
 import shutil
 import sys
 import tempfile
 import time
 import unittest
 
+from harness import gossip
 from harness.go import program_for_module
 from harness.load import Load
 from harness.machines.namespace import NamespaceMachine
@@ -93,9 +95,8 @@ class Host:
         self.kill()
         self.run(program)
 
-    def wait_log(self, text, times=1):
-        wait_until(lambda: self.machine.log().count(text) >= times, PATIENCE,
-                   f"{self.name} logs '{text}' {times} times")
+    def wait_log(self, text):
+        wait_until(lambda: text in self.machine.log(), PATIENCE, f"{self.name} logs '{text}'")
 
 
 class Balancer(Host):
@@ -114,6 +115,9 @@ class Balancer(Host):
         """Those of `web` in its nginx's configuration, whoever of the two wrote it."""
         text = read(self.path(TARGET)).replace("upstream web ", "upstream scrimp_web ")
         return routes_of(text).get("web", [])
+
+    def metadata_of(self, backend):
+        return gossip.members(self.address, 9999, PATIENCE)[backend.name]["meta"]
 
     def load(self):
         return Load(self.path("/etc/ssl/chain.pem"), DOMAIN, 443, address=self.address)
@@ -192,9 +196,14 @@ class Migration(unittest.TestCase):
             there, and_back = [SCRIMPLB], [SCRIMPLB, ORIGINAL, SCRIMPLB]
             for backend, programs in zip(self.backends, (there, and_back)):
                 backend.config["provider-config"]["ip"] = new.address
-                for times, program in enumerate(programs, 1):
+                for program in programs:
+                    before = new.metadata_of(backend)
                     backend.replace(program)
-                    new.wait_log(f"member updated: {backend.name} ", times)
+                    wait_until(lambda b=backend, old=before: new.metadata_of(b) != old, PATIENCE,
+                               f"the balancer knows {backend.name}'s new program", every=0.1)
+                # The balancer may have declared the backend failed before its program started.
+                lines = f"(?s)joined: {backend.name} .*member (updated|joined): {backend.name} "
+                wait_until(lambda x=lines: re.search(x, new.machine.log()), PATIENCE, lines)
             # Now everybody understands it: one says that it stops, and is let go.
             self.assertEqual(self.backends[0].stop(), 0)
             self.wait_routed(new, self.backends[1])
