@@ -43,6 +43,7 @@ class RevokedCase(SharedCase):
         self.scrimplb(first, "set", WEB, "allow", OFFICE)
         first.stop()
         self.b2 = self.backend("b2", config=self.own_folder("b2"))
+        self.wait_together()
         self.write(f"apps-b2/{WEB}.json", {"domains": [WEB], "application-port": 8080,
                                            "basic-auth": [user("old")]})
         self.b2.must("reload")
