@@ -104,6 +104,11 @@ class Short(ComposeCase):
         vps.wait(lambda: vps.try_run(f"grep -vx {master} /run/nginx.pid").returncode == 0,
                  "nginx has a new master")
         self.wait_served(vps, "shop")
+        log = "readlink /data/nginx/.scrimplb.conf.requests"
+        vps.wait(lambda: "/dev/shm/" in vps.run(log), "nginx writes its log to memory")
+        vps.run(". /usr/lib/scrimplb/container/common.sh; s6-svc -Ok $services/scrimplb")
+        vps.wait(lambda: ".direct" in vps.run(log), "nginx no longer writes its log to memory")
+        vps.run("systemctl start scrimplb")
         vps.run("systemctl stop nginx")
         vps.wait(lambda: "proxy does not answer" in vps.health().stdout, "the health check fails")
         status = " ".join(vps.try_run("scrimplb status").stdout.split())
