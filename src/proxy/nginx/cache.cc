@@ -68,7 +68,7 @@ map "$upstream_cache_status $upstream_http_scrimp_upstream" $scrimp_upstream {
     "~ ." $upstream_http_scrimp_upstream;
 })nginx";
 
-std::string named(std::string_view name, const NginxPlace& place) {
+std::string cache_location(std::string_view name, const NginxPlace& place) {
     return fmt::format("@scrimp_{}_{}", name, place.number);
 }
 
@@ -86,9 +86,10 @@ class CacheWriter {
           origin_(place.values.refer_to(nginx_origin_name(place.route, place.path))) {}
 
     void write() {
-        write_anonymity_check(text_, place_.route.cache.is_failing ? named("impatient", place_)
-                                                                   : nginx_direct_location(place_));
-        write_jump_after_access(text_, named("cache", place_));
+        write_anonymity_check(text_, place_.route.cache.is_failing
+                                         ? cache_location("impatient", place_)
+                                         : nginx_direct_location(place_));
+        write_jump_after_access(text_, cache_location("cache", place_));
         text_.close();
         cache();
         uncached();
@@ -97,7 +98,7 @@ class CacheWriter {
 
   private:
     void cache() {
-        text_.open("location " + named("cache", place_));
+        text_.open("location " + cache_location("cache", place_));
         // Hits have their own counter. The origin counts misses, and rejects them much earlier.
         write_counted_site(text_, fmt::format("cache/{}", place_.counter));
         text_.line(fmt::format("limit_conn_status {};", over_limit_status));
@@ -120,11 +121,11 @@ class CacheWriter {
              {"Scrimp-Cache-Control", owners_header("Cache-Control")},
              {"Scrimp-Vary", owners_header("Vary")}});
         forward(std::move(headers));
-        text_.line(
-            fmt::format("error_page {} = {};", judge_rejects_status, named("uncached", place_)));
+        text_.line(fmt::format("error_page {} = {};", judge_rejects_status,
+                               cache_location("uncached", place_)));
         if (hides_withdrawn_pages(place_.options)) {
-            text_.line(
-                fmt::format("error_page {} = {};", judge_withdraws_status, named("cache", place_)));
+            text_.line(fmt::format("error_page {} = {};", judge_withdraws_status,
+                                   cache_location("cache", place_)));
             text_.line("proxy_cache_bypass $upstream_status;");
         }
         text_.line(fmt::format("error_page 502 = {};", nginx_direct_location(place_)));
@@ -136,7 +137,7 @@ class CacheWriter {
     /// Unlike the direct location, this one lets the origin count a request that has entered the
     /// cache. nginx applies its limits only once to each request.
     void uncached() {
-        text_.open("location " + named("uncached", place_));
+        text_.open("location " + cache_location("uncached", place_));
         text_.line("proxy_cache off;");
         forward({{"Host", origin_ + ".$host$scrimp_port"}});
         text_.line(fmt::format("error_page 502 {} = {};", judge_rejects_status,
@@ -263,11 +264,11 @@ void write_cache_settings(Text& text, const RenderOptions& options,
 }
 
 std::string nginx_direct_location(const NginxPlace& place) {
-    return named("direct", place);
+    return cache_location("direct", place);
 }
 
 std::string nginx_copy_location(const NginxPlace& place) {
-    return named("copy", place);
+    return cache_location("copy", place);
 }
 
 void write_cache_locations(Text& text, const NginxPlace& place,
@@ -276,7 +277,7 @@ void write_cache_locations(Text& text, const NginxPlace& place,
 }
 
 void open_impatient_location(Text& text, const NginxPlace& place) {
-    text.open("location " + named("impatient", place));
+    text.open("location " + cache_location("impatient", place));
     write_browsers_only(text);
     text.line(fmt::format("error_page 418 = {};", nginx_direct_location(place)));
     text.line(fmt::format("error_page 502 504 = {};", nginx_copy_location(place)));

@@ -127,7 +127,7 @@ map $http_scrimp_cache $scrimp_cache_fetch {{
 }}
 limit_conn_zone $scrimp_cache_fetch zone=scrimp_cache_fetches:1m;)nginx";
 
-void write_maps(Text& text) {
+void write_judge_maps(Text& text) {
     std::string captures;
     for (const std::string_view name : varied_headers)
         captures += fmt::format(R"((?=.*(?<![\w-])({})(?![\w-])|))", name);
@@ -161,7 +161,7 @@ void write_fetch_limit(Text& text, const RenderOptions& options) {
     text.line("limit_conn_dry_run off;");
 }
 
-void write_forwarding(Text& text) {
+void write_judge_forwarding(Text& text) {
     text.line("proxy_http_version 1.1;");
     text.line("proxy_set_header Host $http_scrimp_origin.$http_x_original_host$scrimp_port;");
     for (const char* name : {"Connection", "Scrimp-Origin", "Scrimp-Cache", "Scrimp-Lifetime",
@@ -203,7 +203,7 @@ void write_instructions(Text& text) {
     add("X-Accel-Buffering", "$scrimp_cache_buffering");
 }
 
-void write_locations(Text& text, const RenderOptions& options) {
+void write_judge_locations(Text& text, const RenderOptions& options) {
     constexpr std::string_view pass = "proxy_pass http://scrimp-cache$scrimp_uri;";
     text.open("location /");
     // Visitors would otherwise take turns at a page that cannot be stored.
@@ -231,7 +231,7 @@ bool hides_withdrawn_pages(const RenderOptions& options) {
 }
 
 void write_cache_judge(Text& text, const RenderOptions& options, const CacheFiles& files) {
-    write_maps(text);
+    write_judge_maps(text);
     text.line("# This server detects unknown headers, and rejects the origins of other epochs.");
     open_loopback_server(text, options, " default_server");
     write_anonymity_responses(text);
@@ -248,9 +248,9 @@ void write_cache_judge(Text& text, const RenderOptions& options, const CacheFile
                       "set $scrimp_cache_is_paused 1;");
     }
     write_fetch_limit(text, options);
-    write_forwarding(text);
+    write_judge_forwarding(text);
     write_instructions(text);
-    write_locations(text, options);
+    write_judge_locations(text, options);
     text.close();
 }
 

@@ -48,8 +48,8 @@ service::Route origin_route(service::Route route, bool is_impatient) {
 }
 
 /// Writes what may differ between origins.
-void write_locations(Text& text, const RenderOptions& options, const NginxSites& sites,
-                     const NginxSites::Origin& origin, NginxSiteValues& values) {
+void write_origin_locations(Text& text, const RenderOptions& options, const NginxSites& sites,
+                            const NginxSites::Origin& origin, NginxSiteValues& values) {
     const service::Application& application = origin.route.application;
     if (queues_requests(options, application)) write_server_slot_log(text, options);
     sites.write_origin(text, options, origin, values);
@@ -63,8 +63,8 @@ struct OriginServer {
     std::vector<std::string> names{};
 };
 
-void write_server(Text& text, const RenderOptions& options, const NginxSites& sites,
-                  const OriginServer& server) {
+void write_origin_server(Text& text, const RenderOptions& options, const NginxSites& sites,
+                         const OriginServer& server) {
     text.open("server");
     text.line(fmt::format("listen {};", nginx_loopback_address(options, NginxLoopback::Cache)));
     for (const std::string& name : server.names) text.line(fmt::format("server_name {};", name));
@@ -82,7 +82,7 @@ void write_server(Text& text, const RenderOptions& options, const NginxSites& si
     text.line("proxy_ignore_headers X-Accel-Redirect;");
     text.line("proxy_pass_header X-Accel-Redirect;");
     NginxSiteValues values(origins_port);
-    write_locations(text, options, sites, server.first, values);
+    write_origin_locations(text, options, sites, server.first, values);
     text.close();
     text.blank();
 }
@@ -126,7 +126,7 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
     const auto add = [&](NginxSites::Origin origin, const std::string& label) {
         Text locations;
         NginxSiteValues values(origins_port);
-        write_locations(locations, settings, sites, origin, values);
+        write_origin_locations(locations, settings, sites, origin, values);
         const std::string name = label + ".*";
         maps.add(origins_port, name, values.entries());
         servers.try_emplace(locations.take(), OriginServer{std::move(origin)})
@@ -143,7 +143,8 @@ void write_cache_origins(Text& text, const service::RoutingTable& table,
     }
     text.line("# The following servers forward the cache's requests.");
     maps.write(text);
-    for (const auto& [locations, server] : servers) write_server(text, settings, sites, server);
+    for (const auto& [locations, server] : servers)
+        write_origin_server(text, settings, sites, server);
 }
 
 }  // namespace scrimp::proxy

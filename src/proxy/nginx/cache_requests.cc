@@ -46,7 +46,7 @@ constexpr std::string_view tracking_parameter =
 
 /// Tracking parameters count only at the end, where links get them. Elsewhere they may be part of a
 /// signed URL.
-constexpr std::string_view maps =
+constexpr std::string_view anonymity_maps =
     R"nginx(# Why a request does not use the cache. If this is empty, a subrequest looks for unknown headers.
 map "$request_method $scrimp_traffic\n$content_length$http_transfer_encoding$http_range\n$http_authorization\n$http_cookie" $scrimp_bypass {{
     default request;
@@ -129,7 +129,7 @@ std::string anonymous_request_key() {
 
 void write_anonymity_maps(Text& text) {
     write_nginx_variable(text, "scrimp_probed", "");
-    text.line(fmt::format(maps, analytics_cookie, tracking_parameter));
+    text.line(fmt::format(anonymity_maps, analytics_cookie, tracking_parameter));
 }
 
 void write_anonymity_check(Text& text, std::string_view otherwise) {
