@@ -30,7 +30,7 @@ std::vector<Problem> weakened_options(const proxy::Generator& generator,
         if (route.cache.epoch != 0 || !service::wants_cache(*application.options)) continue;
         if (service::is_cacheable(application)) {
             add("cache: this balancer serves it without a cache",
-                fmt::format("The cache needs {} and an `http-port`.", cache_proxies));
+                fmt::format("The cache needs {}.", cache_proxies));
         } else if (service::has_guard(*application.options) &&
                    service::paths_of(application).front() == "/") {
             // A guarded path is not reported, because it usually only inherits the option.

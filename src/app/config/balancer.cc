@@ -408,8 +408,7 @@ void check_template(Fields& fields, Config& config) {
     }
     config.load_balancer_config.policy.rejects_underscore_headers =
         row != nullptr && row->confuses_underscores && proxy::trusts_headers(given.render);
-    config.load_balancer_config.policy.has_cache =
-        row != nullptr && row->cache_files != nullptr && given.render.http_port != 0;
+    config.load_balancer_config.policy.has_cache = row != nullptr && row->cache_files != nullptr;
     if (row == nullptr || !row->takes_template) {
         if (given.render.template_text.empty()) return;
         fields.refuse_below(key, "template: is for the generator " +
