@@ -2,6 +2,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,7 +10,10 @@
 #include "app/api/routes.h"
 #include "app/balancer/deliveries.h"
 #include "app/balancer/registry_driver.h"
+#include "runtime/host/idn.h"
+#include "service/input/site.h"
 #include "service/queries/purge.h"
+#include "service/routing/places.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
@@ -35,23 +39,47 @@ std::vector<std::string> caching_balancers(const AdminSources& sources,
     return names;
 }
 
+/// Returns the subject of the call for a name, a site or a page's URL, or "" for anything else.
+std::string purge_subject(const std::string& typed) {
+    const auto url = service::parse_url(typed, runtime::domain_in_punycode);
+    if (!url && !service::Name::parse(typed)) return "";
+    if (!url || service::parse_site(typed, runtime::domain_in_punycode)) return site_subject(typed);
+    const std::string path = url->target.substr(0, url->target.find('?'));
+    return site_subject(url->origin.text()).append(service::without_slash(path));
+}
+
+/// `member` is empty if this node is the caller.
+service::PurgeResponse purge_caches(service::Registry& registry, const std::string& subject,
+                                    const std::string& member) {
+    service::PurgeResponse response{.sites = service::sites_at_address(registry.table(), subject),
+                                    .finds_addresses = true};
+    for (const std::string& site : response.sites.empty() ? std::set{subject} : response.sites) {
+        const std::size_t caches = registry.purge(runtime::now(), site, member);
+        response.caches += caches;
+        response.is_forbidden |=
+            caches == 0 && !member.empty() && service::has_cache_of(registry.table(), site);
+    }
+    return response;
+}
+
 }  // namespace
 
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries) {
-    calls.serve(service::purge_topic,
-                [&calls, &routes, &deliveries](const std::string& from, const Json& body,
-                                               const runtime::PeerCalls::Reply& reply) {
-                    const auto request = read_struct<service::PurgeRequest>(body);
-                    if (!request) return;
-                    std::size_t caches = 0;
-                    routes.change([&](service::Registry* registry) {
-                        caches = registry->purge(runtime::now(), request->site,
-                                                 from == calls.self() ? "" : from);
-                    });
-                    deliveries.when_settled([reply, caches](const service::Delivery& delivery) {
-                        reply(struct_json(service::PurgeResponse{caches, delivery}));
-                    });
-                });
+    calls.serve(service::purge_topic, [&calls, &routes, &deliveries](
+                                          const std::string& from, const Json& body,
+                                          const runtime::PeerCalls::Reply& reply) {
+        const auto request = read_struct<service::PurgeRequest>(body);
+        if (!request) return;
+        service::PurgeResponse response;
+        routes.change([&](service::Registry* registry) {
+            response = purge_caches(*registry, request->site, from == calls.self() ? "" : from);
+        });
+        deliveries.when_settled([reply, response](const service::Delivery& delivery) {
+            service::PurgeResponse settled = response;
+            settled.delivery = delivery;
+            reply(struct_json(settled));
+        });
+    });
 }
 
 void add_purge_route(HttpRouter& router, const AdminSources& sources,
@@ -61,9 +89,11 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
                            const admin::Request& request, const auto& reply) {
         std::string site;
         const Result<void> read = read_body(request.body, [&site](Fields& fields) {
-            site = site_subject(fields.trimmed_text("application").value_or(""));
+            site = purge_subject(fields.trimmed_text("application").value_or(""));
             if (site.empty())
-                fields.refuse("application", "must be an application name or a domain");
+                fields.refuse(
+                    "application",
+                    "must be one application name, domain or URL, such as blog.example.com/post");
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
         const auto responses = std::make_shared<service::PurgeResponses>();

@@ -48,7 +48,7 @@ constexpr const char* release_footer =
 
 constexpr const char* purge_footer =
     "The command returns when no balancer serves an old copy any more. A site that is down then\n"
-    "has no copies to serve.\n"
+    "has no copies to serve. The URL of a page empties the whole site that serves it.\n"
     "Example:\n"
     "  scrimplb purge blog.example.com\n";
 
@@ -141,7 +141,7 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
         add("purge", "Empty the cache of a site", purge_footer, [](const NodeWords& words) {
             return send_node_action(words, "/v1/purge", {{"application", words.application}});
         });
-    purge->add_option("site", purged->application, "A domain or an application")
+    purge->add_option("site", purged->application, "A domain, a URL or an application")
         ->type_name("SITE")
         ->required();
 

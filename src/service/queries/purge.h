@@ -5,10 +5,13 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 
 #include "base/result.h"
 #include "service/queries/delivery.h"
+#include "service/routing/routing_table.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {
@@ -18,15 +21,27 @@ inline constexpr const char* purge_topic = "purge";
 inline constexpr std::uint64_t cache_level = 8;
 
 struct PurgeRequest {
-    std::string site{};  ///< As is_called() takes it.
+    std::string site{};  ///< As is_called() takes it, or an address for sites_at_address().
 };
 void visit_fields(StructFields& json, PurgeRequest& request);
 
 struct PurgeResponse {
     std::size_t caches = 0;  ///< The number of routes that had a cache.
     Delivery delivery{};
+    std::set<std::string> sites{};  ///< The result of sites_at_address().
+    bool finds_addresses = false;   ///< False in version 0.5.0, which needs a site's exact name.
+    bool is_forbidden = false;      ///< The site has a cache, but the caller may not announce it.
 };
 void visit_fields(StructFields& json, PurgeResponse& response);
+
+/// Returns the sites that receive the requests for HOST[:PORT][/PATH], as is_called() takes them.
+/// The result is empty if `subject` itself names a site or an application. A port counts only if
+/// the host is served on it, because visitors may be redirected or forwarded to another one.
+[[nodiscard]] std::set<std::string> sites_at_address(const RoutingTable& table,
+                                                     std::string_view subject);
+
+/// Returns true if a route of `subject` (is_called()) has a cache.
+[[nodiscard]] bool has_cache_of(const RoutingTable& table, std::string_view subject);
 
 /// The keys are the balancers' names. One that is offline or silent has no response.
 using PurgeResponses = std::map<std::string, std::optional<PurgeResponse>>;
