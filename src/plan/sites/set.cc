@@ -33,7 +33,13 @@ bool restricts_access(std::string_view key) {
 class SetPlanner {
   public:
     SetPlanner(SetRequest request, const MachineFacts& facts, Selection selection)
-        : request_(std::move(request)), facts_(facts), selection_(std::move(selection)) {}
+        : request_(std::move(request)), facts_(facts), selection_(std::move(selection)) {
+        // `cache-lifetime` alone would keep the cache on.
+        const auto cache = request_.options.find(std::string(service::option_key::cache));
+        drops_lifetime_ =
+            cache != request_.options.end() && cache->second.is_null() &&
+            request_.options.emplace(service::option_key::cache_lifetime, nullptr).second;
+    }
 
     Result<SetPlan> plan() && {
         const Result<void> prepared =
@@ -313,12 +319,51 @@ class SetPlanner {
         if (request_.target) move_to_target(**entry, local.application, *request_.target);
         for (const auto& [key, value] : request_.options) {
             if (!changes_path_) continue;
+            if (drops_lifetime_ && key == service::option_key::cache_lifetime) {
+                if (Result<void> dropped = drop_lifetime(local, **entry); !dropped) return dropped;
+                continue;
+            }
             if (value.is_null() && selection_.is_inner) divide_value(local, **entry, key);
             if (Result<void> set = set_at(local, **entry, selection_, key, value); !set) return set;
             if (request_.edit && key == service::option_key::paths)
                 fit_to_paths(**entry, value.get<std::vector<std::string>>());
         }
         return revoke_within(local, selection_, false);
+    }
+
+    /// Completes `unset cache`. A path that has its own `cache`, or that inherits a cache, keeps
+    /// its lifetime.
+    Result<void> drop_lifetime(const LocalApplication& local, ApplicationEntry& entry) {
+        const std::string key(service::option_key::cache_lifetime);
+        const std::string path = selection_.is_inner ? selection_.path : "";
+        const auto cache_at = [&entry](const std::string& where) -> const Json& {
+            return effective_value(entry, where, service::option_key::cache);
+        };
+        if (selection_.is_inner) {
+            divide_value(local, entry, key);
+            const bool inherits =
+                !effective_value(entry, path.substr(0, path.rfind('/')), key).is_null();
+            if (cache_at(path).is_null() ? inherits : cache_at(path) != false) {
+                plan_.notes.push_back(fmt::format(
+                    "{0} inherits the cache of its parent site. To turn it off, run `scrimplb set "
+                    "{0} cache false`",
+                    site_at(local, path)));
+                return {};
+            }
+            if (inherits) return {};
+        }
+        const ApplicationEntry before = entry;
+        for (const PathEntry& each : before.paths) {
+            if (each.path == path || !service::is_path_within(each.path, path) ||
+                !each.values.contains(key) || !cache_at(each.path).is_null())
+                continue;
+            plan_.assignments.push_back({&local, each.path, key});
+            entry.set(each.path, key, nullptr);
+        }
+        Result<void> unset = set_at(local, entry, selection_, key, nullptr);
+        if (entry != before)
+            plan_.notes.emplace_back("cache-lifetime is unset too, because it turns the cache on");
+        return unset;
     }
 
     /// One of several paths can only lose the application's value if the others have their own.
@@ -507,6 +552,7 @@ class SetPlanner {
     std::set<const LocalApplication*> changed_;
     std::set<std::string> divided_keys_;  ///< The keys that divide_value() has moved.
     bool changes_path_ = true;  ///< False if an edit leaves a path with the list that it inherits.
+    bool drops_lifetime_ = false;  ///< `cache-lifetime` is unset only because `cache` is.
 };
 
 }  // namespace

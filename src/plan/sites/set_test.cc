@@ -47,6 +47,27 @@ constexpr const char* set_office = "{'allow':['10.0.0.0/8']}";
 constexpr const char* ann = "'basic-auth':['ann:$1$salt$0123456789012345678901']";
 constexpr const char* bob = "'basic-auth':['bob:$1$salt$0123456789012345678901']";
 
+TEST(SetPlanner, unsets_the_lifetimes_that_would_keep_the_cache_on) {
+    const std::string lifetime = "'cache-lifetime':'10s'";
+    const std::string both = "'cache':true," + lifetime;
+    const std::string unset = "{'cache':null}";
+    expect_all({
+        {{{"a", with(both)}}, "a.x", unset, {{"a", with()}}},
+        {{{"a", with(lifetime)}}, "a.x", unset, {{"a", with()}}},
+        {{{"a", with()}}, "a.x", unset, {{"a", "keep"}}},
+        {{{"a", with(both + "," + admin_with(lifetime))}}, "a.x", unset, {{"a", with()}}},
+        {{{"a", with(both + "," + admin_with(both))}},
+         "a.x",
+         unset,
+         {{"a", with(admin_with(both))}}},
+        {{{"a", with(admin_with(both))}}, "a.x/admin", unset, {{"a", with()}}},
+        {{{"a", with(lifetime + "," + admin_with("'cache':false"))}},
+         "a.x/admin",
+         unset,
+         {{"a", with(lifetime)}}},
+    });
+}
+
 TEST(SetPlanner, changes_the_site_that_receives_the_url) {
     const NamedTexts shared = {{"root", with("'paths':['/']")},
                                {"api", with("'name':'api','paths':['/api']")}};
