@@ -4,8 +4,10 @@
 #include <charconv>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "admin/http/http.h"
 #include "admin/views/answers.h"
@@ -14,6 +16,8 @@
 #include "app/backend/backend.h"
 #include "app/backend/deployment_driver.h"
 #include "app/config/fields.h"
+#include "plan/sites/cache_changes.h"
+#include "service/health/restarts.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -40,7 +44,23 @@ struct Parts {
     DeploymentDriver& deployments;
     BalancerReports& reports;
     boost::asio::io_context& loop;
+    /// Returns this machine's applications, with the options that other machines have set.
+    std::function<std::vector<service::Application>()> in_force;
 };
+
+/// Lists the sites whose copies the command discards. A deployment includes the applications that
+/// share the target.
+std::string cached_sites(const Parts& parts, const Wish& wish, bool is_deployment = false) {
+    if (!wish.application) return plan::drained_caches(parts.in_force(), {});
+    const std::string name(service::application_of_instance(*wish.application));
+    std::set<std::string> names{name};
+    if (is_deployment) {
+        for (const auto& [other, site] : service::sharing_target(parts.backend.applications(),
+                                                                 parts.backend.conditions(), name))
+            names.insert(other);
+    }
+    return plan::drained_caches(parts.in_force(), names);
+}
 
 std::optional<std::string> read_application_name(Fields& fields, const Backend& backend) {
     const auto typed = fields.text("application");
@@ -86,8 +106,10 @@ void read_maintenance_fields(Fields& fields, Wish& wish) {
     if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
 }
 
-void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
+void begin(const Parts& parts, Goal goal, const Wish& wish, const Reply& reply) {
     const auto progress = std::make_shared<AdminProgress>(reply);
+    if (goal == Goal::Drain) report_drained_caches(*progress, cached_sites(parts, wish));
+    const std::string emptied = goal == Goal::Deploy ? cached_sites(parts, wish, true) : "";
     parts.deployments.begin(
         goal, wish.application, wish.target, wish.timeout,
         {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
@@ -97,19 +119,25 @@ void begin(Parts parts, Goal goal, const Wish& wish, const Reply& reply) {
              },
          .is_gone = [progress] { return progress->gone(); },
          .run =
-             [reply](auto ticket) { reply->line(json_text({{"run", std::to_string(ticket)}})); }});
+             [reply, progress, emptied](auto ticket) {
+                 if (!emptied.empty())
+                     progress->report("this deployment empties the cache of " + emptied);
+                 reply->line(json_text({{"run", std::to_string(ticket)}}));
+             }});
 }
 
-void drain(Parts parts, const Wish& wish, const Reply& reply) {
+void drain(const Parts& parts, const Wish& wish, const Reply& reply) {
     if (wish.wait) return begin(parts, Goal::Drain, wish, reply);
     const Result<void> withdrawn = parts.backend.withdraw(wish.application);
-    AdminProgress(reply).finish(withdrawn.has_value(),
-                                withdrawn ? "draining is announced; with --wait this command "
-                                            "returns when it is safe to stop"
-                                          : withdrawn.error().message);
+    AdminProgress progress(reply);
+    report_drained_caches(progress, cached_sites(parts, wish));
+    progress.finish(withdrawn.has_value(), withdrawn
+                                               ? "draining is announced; with --wait this command "
+                                                 "returns when it is safe to stop"
+                                               : withdrawn.error().message);
 }
 
-void make_ready(Parts parts, const Wish& wish, const Reply& reply) {
+void make_ready(const Parts& parts, const Wish& wish, const Reply& reply) {
     const Result<void> resumed = parts.backend.resume(wish.application);
     if (resumed) parts.deployments.handle_undrained(wish.application);
     if (resumed && wish.wait) return begin(parts, Goal::Undrain, wish, reply);
@@ -119,7 +147,7 @@ void make_ready(Parts parts, const Wish& wish, const Reply& reply) {
                                         : resumed.error().message);
 }
 
-void deploy(Parts parts, const Wish& wish, const Reply& reply) {
+void deploy(const Parts& parts, const Wish& wish, const Reply& reply) {
     if (wish.ticket.empty()) return begin(parts, Goal::Deploy, wish, reply);
     std::int64_t ticket = 0;
     std::from_chars(wish.ticket.data(), wish.ticket.data() + wish.ticket.size(), ticket);
@@ -130,16 +158,17 @@ void deploy(Parts parts, const Wish& wish, const Reply& reply) {
 
 Backend::Said finish_when_served(boost::asio::io_context& loop,
                                  const std::vector<service::DeliveryReader>& parts,
-                                 const Reply& reply) {
-    return
-        [&loop, parts, progress = AdminProgress(reply)](const Result<std::string>& said) mutable {
-            if (!said) return progress.finish(false, said.error().message);
-            await_delivery(loop, progress,
-                           {.parts = parts, .done = *said, .timeout = balancers_awaited_longest});
-        };
+                                 const Reply& reply, const std::string& cached = "") {
+    return [&loop, parts, cached,
+            progress = AdminProgress(reply)](const Result<std::string>& said) mutable {
+        if (!said) return progress.finish(false, said.error().message);
+        report_drained_caches(progress, cached);
+        await_delivery(loop, progress,
+                       {.parts = parts, .done = *said, .timeout = balancers_awaited_longest});
+    };
 }
 
-void maintain(Parts parts, const Wish& wish, const Reply& reply) {
+void maintain(const Parts& parts, const Wish& wish, const Reply& reply) {
     // A refused application does not keep the whole machine from returning to service.
     std::vector<std::string> named;
     if (!*wish.on && wish.application) named.push_back(*wish.application);
@@ -147,8 +176,9 @@ void maintain(Parts parts, const Wish& wish, const Reply& reply) {
     if (!*wish.on) {
         awaited.emplace_back([parts, wish] { return parts.backend.first_check(wish.application); });
     }
-    parts.backend.set_maintenance(*wish.on, wish.application, wish.reason,
-                                  finish_when_served(parts.loop, awaited, reply));
+    parts.backend.set_maintenance(
+        *wish.on, wish.application, wish.reason,
+        finish_when_served(parts.loop, awaited, reply, *wish.on ? cached_sites(parts, wish) : ""));
 }
 
 admin::Response no_weights() {
@@ -173,9 +203,15 @@ admin::Response weight_page(const Backend& backend, const std::string& typed) {
 
 }  // namespace
 
+void report_drained_caches(AdminProgress& progress, const std::string& sites) {
+    if (sites.empty()) return;
+    progress.report("the cache of " + sites + " is emptied as soon as a healthy backend serves it");
+}
+
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       BalancerReports* reports, HttpRouter::Action of_node) {
-    using Act = void (*)(Parts, const Wish&, const Reply&);
+                       BalancerReports* reports, HttpRouter::Action of_node,
+                       const std::function<std::vector<service::Application>()>& in_force) {
+    using Act = void (*)(const Parts&, const Wish&, const Reply&);
     const auto action = [&](Act act, void (*read)(Fields&, Wish&)) -> HttpRouter::Action {
         return [=, &loop = router.loop()](const admin::Request& request, const Reply& reply) {
             if (backend == nullptr) {
@@ -193,7 +229,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
                 read(fields, wish);
             });
             if (!valid) return reply->send(admin::problem(400, valid.error().message));
-            act({*backend, *deployments, *reports, loop}, wish, reply);
+            act({*backend, *deployments, *reports, loop, in_force}, wish, reply);
         };
     };
     router.post("/v1/drain", action(drain, read_wait), "/v1/status");

@@ -13,6 +13,7 @@
 #include "app/api/router.h"
 #include "app/balancer/deliveries.h"
 #include "base/strings.h"
+#include "plan/sites/cache_changes.h"
 #include "runtime/host/idn.h"
 #include "service/input/site.h"
 
@@ -71,6 +72,14 @@ std::string absence_text(const service::Registry& registry,
     return whom.member_name + " gets no new requests from this load balancer" +
            (whom.application.empty() ? "" : " for " + whom.application) +
            (rest.empty() ? "" : "; " + rest);
+}
+
+std::string caches_in_maintenance(const service::Registry& registry,
+                                  const service::MaintenanceTarget& whom) {
+    if (!registry.policy().has_cache) return "";
+    std::set<std::string> names{whom.application};
+    names.erase("");
+    return plan::drained_caches(registry.applications_of(whom.member_name), names);
 }
 
 /// Passes the maintenance on to the other balancers, if it is for all.
@@ -148,7 +157,11 @@ HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, RegistryDr
             [&loop, &routes, &deliveries, &records, ended, progress = AdminProgress(reply),
              wish = *wish](const Result<std::string>& said) mutable {
                 if (!said) return progress.finish(false, said.error().message);
-                if (wish.on) progress.report(*said);
+                if (wish.on) {
+                    progress.report(*said);
+                    report_drained_caches(progress,
+                                          caches_in_maintenance(routes.registry(), wish.whom));
+                }
                 if (!wish.on && !wish.is_for_all &&
                     records.has_maintenance_of(wish.whom.member_name)) {
                     progress.report(

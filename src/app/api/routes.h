@@ -111,7 +111,10 @@ void add_node_pages(HttpRouter& router, NodeActions acts);
 /// `backend` is null on a balancer without applications, where these routes answer 404. `of_node`
 /// is null on a backend; on a balancer it answers a request for maintenance that names a node.
 void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* deployments,
-                       BalancerReports* reports, HttpRouter::Action of_node);
+                       BalancerReports* reports, HttpRouter::Action of_node,
+                       const std::function<std::vector<service::Application>()>& in_force);
+/// Reports the effect of a drain or of maintenance on the result of plan::drained_caches().
+void report_drained_caches(AdminProgress& progress, const std::string& sites);
 
 /// POST /v1/weight sets the share of an application's new traffic that this backend gets. The body
 /// has `application` and `weight`. Without `weight`, the configured weight applies again. GET tells

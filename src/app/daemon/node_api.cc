@@ -24,7 +24,8 @@ void RunningNode::open_api() {
     add_backend_pages(api_.router, backend(), serving_.deployments.get(), serving_.refusals.get(),
                       balancer() ? maintenance_of_node(loop_, *routes(), *deliveries(),
                                                        *peers_.records, peers_.offline)
-                                 : nullptr);
+                                 : nullptr,
+                      own_applications);
     if (balancer()) add_release(api_.router, *routes(), *deliveries(), *peers_.records);
     if (balancer()) serve_purges(peers_.calls, *routes(), *deliveries());
     add_purge_route(api_.router, sources, peers_.balancers, peers_.calls,

@@ -131,6 +131,8 @@ ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service:
         recorder.begin_command(site.command);
         proposal.changes = recorder.record(runtime::unix_seconds(), files, machine.facts.changes);
     }
+    proposal.repaged =
+        plan::with_other_pages(service::with_paths_apart(own), proposal.applications);
     if (!site.compares_pages) {
         std::ranges::for_each(proposal.applications, remove_pages);
         std::ranges::for_each(proposal.changes, remove_pages, &service::OptionChange::application);
@@ -188,6 +190,7 @@ ReviewedPlan review_changes(const plan::SitePlan& plan, std::span<const SiteChan
     for (const std::string& note : plan.notes) command.report("note", note);
     for (const std::string& line : review.access) command.report("access", line);
     if (review.access.empty() && command.dry_run) command.report("access", "does not change");
+    if (!review.caches.empty()) command.report("cache", review.caches);
     for (const std::string& line : review.unchecked) command.report("unchecked", line);
     if (site.command.set.empty() && site.command.imposed.empty()) return reviewed;
     if (!machine.recorded && node.is_running()) {

@@ -128,6 +128,21 @@ service::RoutingTable table_of_own(const std::vector<service::Application>& appl
     return table;
 }
 
+/// Unlike table_of_own(), this has one route for all instances of an application, as on a balancer.
+service::RoutingTable pooled_table(std::vector<service::Application> applications) {
+    std::ranges::stable_sort(applications,
+                             [](const auto& a, const auto& b) { return pool_order(a, b) < 0; });
+    service::RoutingTable table;
+    for (service::Application& each : applications) {
+        each.weight = service::announced_weight_max;
+        if (table.routes.empty() || !same_pool(table.routes.back().application, each))
+            table.routes.push_back({each, {}});
+        table.routes.back().upstreams.push_back(
+            {each.options->application_host, {.port = each.application_port}});
+    }
+    return table;
+}
+
 }  // namespace
 
 Evaluation evaluate(const service::Registry& registry, const std::string& member,
@@ -150,6 +165,8 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
         compare_views({service::RouteIndex(table_before), before->backends()},
                       {service::RouteIndex(table_after), after->backends()}, name, proposal);
     evaluation.replaced = std::move(replaced);
+    if (registry.policy().has_cache)
+        evaluation.caches = compare_caches(table_before, table_after, proposal.repaged);
     evaluation.ended = ending_sites(*before, *after);
     evaluation.dependents = dependent_sites(table_after, proposal);
     evaluation.rejections = new_rejections(*before, *after, name, proposal);
@@ -192,8 +209,12 @@ Evaluation evaluate_locally(std::vector<service::Application> applications,
     const service::RoutingTable table_after = table_of_own(proposed);
     const service::BackendView before{"", current, ""};
     const service::BackendView after{"", proposed, ""};
-    return compare_views({service::RouteIndex(table_before), {&before, 1}},
-                         {service::RouteIndex(table_after), {&after, 1}}, "", proposal);
+    Evaluation evaluation =
+        compare_views({service::RouteIndex(table_before), {&before, 1}},
+                      {service::RouteIndex(table_after), {&after, 1}}, "", proposal);
+    evaluation.caches =
+        compare_caches(pooled_table(current), pooled_table(proposed), proposal.repaged);
+    return evaluation;
 }
 
 }  // namespace scrimp::plan

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "plan/sites/cache_changes.h"
 #include "service/application/application.h"
 #include "service/application/refusal_kind.h"
 #include "service/routing/change_recorder.h"
@@ -44,6 +45,7 @@ struct Proposal {
     std::vector<service::OptionChange> changes{};  ///< The machine would also record these.
     /// The real path of each of the machine's folders whose path contains a symbolic link.
     std::map<std::string, std::string> real_folders{};
+    std::set<std::string> repaged{};  ///< See compare_caches().
 };
 void visit_fields(StructFields& json, Proposal& proposal);
 
@@ -113,6 +115,7 @@ struct Evaluation {
     /// The first login_sites() that use a proposed application for authentication.
     std::vector<service::Application> dependents{};
     std::vector<service::FileValue> replaced{};  ///< See service::OptionCommand::replaced.
+    CacheChanges caches{};
 };
 void visit_fields(StructFields& json, Evaluation& evaluation);
 

@@ -32,6 +32,7 @@ void visit_fields(StructFields& json, Proposal& proposal) {
     json.unless_empty("all_rejections", proposal.lists_all_rejections);
     json.unless_empty("listen_port", proposal.listen_port);
     json.unless_empty("real_folders", proposal.real_folders, any_text);
+    json.unless_empty("repaged", proposal.repaged, {.entries = 2 * service::applications_max});
     service::visit_changes(json, proposal.changes);
     visit_applications(json, "applications", proposal.applications, true);
 }
@@ -92,6 +93,8 @@ void visit_fields(StructFields& json, Evaluation& evaluation) {
     bool applies_changes = true;  // Without it, version 0.5.0 warns about an old balancer.
     json.unless_empty("applies_changes", applies_changes);
     json.unless_empty("ended", evaluation.ended, evaluated_list);
+    json.unless_empty("caches_off", evaluation.caches.turned_off, evaluated_list);
+    json.unless_empty("caches_emptied", evaluation.caches.emptied, evaluated_list);
     json.unless_empty("neighbors", evaluation.neighbors, evaluated_list);
     visit_applications(json, "dependents", evaluation.dependents, false);
     json.unless_empty("replaced", evaluation.replaced, {.entries = service::remembered_sites_max});

@@ -106,6 +106,37 @@ TEST_F(Evaluating, describes_each_kind_of_guard) {
     EXPECT_EQ(changed_to("ann"), "a.x: basic auth (ann) -> basic auth (ann) (changed)");
 }
 
+TEST_F(Evaluating, says_which_caches_a_change_turns_off_or_empties) {
+    const auto cached = [](const std::string& members = "", int port = 80) {
+        return app("a", "a.x", "'cache':true" + members, port);
+    };
+    announce("b1", {cached()});
+    EXPECT_EQ(review({app("a", "a.x")}).caches, "") << "this proxy has no cache";
+    service::RoutingPolicy policy;
+    policy.has_cache = true;
+    balancer_.registry.set_policy(balancer_.now, policy);
+    const std::string off = "this change turns off the cache of a.x";
+    const std::string emptied = "this change empties the cache of a.x";
+    for (const auto& [after, expected] : std::vector<std::pair<Lines, std::string>>{
+             {{cached()}, ""},
+             {{cached(",'weight':50")}, ""},
+             {{cached(), app("b", "b.x", office, 81)}, ""},
+             {{app("a", "a.x")}, off},
+             {{cached(std::string(",") + office)}, off},
+             {{cached(",'path-options':[{'path':'/api','cache':false}]")}, off + "/api"},
+             {{cached("," + guarded_admin)}, off + "/admin, and empties the cache of a.x"},
+             {{cached(",'cache-lifetime':'10s'")}, emptied},
+             {{cached("", 81)}, emptied},
+             {{cached(), cached("", 81)}, emptied}}) {
+        EXPECT_EQ(review(after).caches, expected) << after.back();
+        EXPECT_EQ(review_locally({cached()}, after).caches, expected) << after.back();
+    }
+    EXPECT_EQ(review({}, {}, {"a"}).caches, off);
+    Proposal proposal = proposal_of({cached()});
+    proposal.repaged = {"a"};
+    EXPECT_EQ(review_plan({}, ask(proposal)).caches, emptied);
+}
+
 TEST_F(Evaluating, finds_what_opens_beyond_the_named_sites) {
     announce("b1", {app("w", "*.w.x", office), app("root", "a.x", "'paths':['/']", 81),
                     app("admin", "a.x", fmt::format("'paths':['/admin'],{}", ann), 82)});

@@ -23,6 +23,8 @@ std::vector<std::string> printed_lines(const Evaluation& evaluation) {
         for (const std::string& text : texts) lines.push_back(topic + text);
     };
     add("access: ", review.access);
+    if (const std::string caches = cache_changes_text(evaluation.caches); !caches.empty())
+        lines.push_back("cache: " + caches);
     add("warning: ", review.openings);
     add("warning: ", review.warnings);
     add("unchecked: ", review.notes);
@@ -115,7 +117,9 @@ std::vector<std::string> empty_guards(const ApplicationFile& file) {
 std::vector<std::string> reload_lines(const std::vector<service::Application>& before,
                                       const std::vector<service::Application>& after) {
     if (before == after) return {};
-    return printed_lines(evaluate_locally(before, replacing(before, after)));
+    Proposal proposal = replacing(before, after);
+    proposal.repaged = with_other_pages(before, after);
+    return printed_lines(evaluate_locally(before, proposal));
 }
 
 std::vector<service::Application> with_overrides(std::span<const service::Application> applications,
@@ -135,8 +139,10 @@ std::vector<std::string> reload_lines(const service::RoutingPolicy& before,
     const service::RoutingTable earlier = registry.table_with(before);
     const service::RoutingTable later = registry.table_with(registry.policy());
     const auto changes = compare_access(service::RouteIndex(earlier), service::RouteIndex(later));
-    return printed_lines(changes ? Evaluation{.changes = *changes}
-                                 : Evaluation{.unchecked = "there are too many sites to compare"});
+    if (!changes) return printed_lines({.unchecked = "there are too many sites to compare"});
+    return printed_lines(
+        {.changes = *changes,
+         .caches = before.has_cache ? compare_caches(earlier, later) : CacheChanges()});
 }
 
 }  // namespace scrimp::plan

@@ -150,8 +150,14 @@ bool is_within(const ServedSite& served, const service::Site& site) {
 
 Review review_plan(std::span<const NamedSite> named, const Evaluations& evaluations) {
     Review review{.access = access_lines(evaluations.balancers)};
-    for (const Evaluation& evaluation : evaluations.balancers)
+    CacheChanges caches;
+    for (const Evaluation& evaluation : evaluations.balancers) {
         add_findings(named, evaluation, review);
+        const auto& [turned_off, emptied] = evaluation.caches;
+        caches.turned_off.insert(turned_off.begin(), turned_off.end());
+        caches.emptied.insert(emptied.begin(), emptied.end());
+    }
+    review.caches = cache_changes_text(caches);
     for (const std::string& host : evaluations.unresolved) {
         review.unchecked.push_back("the address of " + host +
                                    " is not checked, because the node has not resolved it yet");
