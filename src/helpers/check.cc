@@ -60,7 +60,7 @@ Result<std::string> make_check(std::string_view request) {
     if (!response) return tl::unexpected(response.error());
     std::string head = "HTTP/1.1 " + std::to_string(response->status) + "\r\n";
     for (const auto& [name, value] : response->headers) {
-        if (name == "location" || name == "set-cookie")
+        if (name == "location" || name == "set-cookie" || name == "x-cache-reason")
             head.append(name).append(": ").append(value).append("\r\n");
     }
     return head + "\r\n" + response->body;

@@ -167,6 +167,12 @@ std::string tls_check_request(const Check& check, const Endpoint& to) {
     return json_text(struct_json(std::move(request)));
 }
 
+int CheckOutcome::status() const {
+    const std::size_t space = head.find(' ');
+    if (space == std::string::npos) return 0;
+    return ascii::parse_integer<int>(head.substr(space + 1, 3)).value_or(0);
+}
+
 CheckOutcome judge_tls_check(const Check& check, std::string_view printed) {
     Check status = check;
     if (check.kind == CheckKind::Grpc) status = {.kind = CheckKind::Http, .statuses = {{200, 200}}};

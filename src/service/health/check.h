@@ -86,6 +86,8 @@ struct CheckOutcome {
     bool hindered = false;
     std::string loopback{};  ///< The address, if Check::accepts_loopback has applied.
     std::string head{};      ///< The status line and the headers, if Check::keeps_head is set.
+    /// Returns the HTTP status in `head`, or 0.
+    [[nodiscard]] int status() const;
     friend bool operator==(const CheckOutcome&, const CheckOutcome&) = default;
 };
 
@@ -114,7 +116,8 @@ inline constexpr std::size_t check_answer_bytes_max = std::size_t{64} << 10;
 //
 //   in   {"url":"https://shop.example:8443/","to":"10.0.0.6:8443","target":"/up",
 //         "headers":["Host: shop.example"],"body":"","milliseconds":2000}
-//   out  HTTP/1.1 200, any Location and Set-Cookie, an empty line, and for grpc the body
+//   out  HTTP/1.1 200, any Location, Set-Cookie and X-Cache-Reason, an empty line, and for grpc the
+//        body
 //
 // `to` is where it connects, whatever the URL names; the name in the URL is for TLS. `body` is
 // Base64; with one the request is a POST over HTTP/2. With an empty `target` there is no request.
