@@ -75,6 +75,48 @@ TEST(ProxyTraffic, keeps_bytes_and_client_errors_of_a_site_with_several_routes) 
     EXPECT_EQ(counted.of("web", one_endpoint).timed, 100U);
 }
 
+/// Reports `count` requests for "web", with this status and last field.
+void hear_cache(Counted& counted, int count, const std::string& field, int status = 200) {
+    for (int i = 0; i < count; ++i) {
+        counted.hear(nginx_line(
+            fmt::format("scrimp_web|{0}|127.85.0.1:80|{0}|0.004|250|{1}", status, field)));
+    }
+}
+
+TEST(ProxyTraffic, counts_only_copies_as_cached) {
+    Counted counted(nginx_traffic());
+    for (const char* field : {"MISS ", "EXPIRED private", "BYPASS ", " cookie", " ", "origin"})
+        hear_cache(counted, 1, field);
+    EXPECT_EQ(counted.of("web").since_copy, std::nullopt);
+    for (const char* field : {"HIT ", "STALE cookie", "UPDATING "}) hear_cache(counted, 1, field);
+    counted.now += seconds{7};
+    EXPECT_EQ(counted.of("web").requests, 8U);
+    EXPECT_EQ(counted.of("web").cached, 3U);
+    EXPECT_EQ(counted.of("web").since_copy, seconds{7});
+}
+
+TEST(ProxyTraffic, names_a_reason_only_while_next_to_nothing_is_cached) {
+    Counted counted(nginx_traffic());
+    const auto reason = [&counted] { return counted.of("web").uncached_reason; };
+    hear_cache(counted, 50, " ");
+    hear_cache(counted, 50, "MISS status", 404);
+    hear_cache(counted, 19, "MISS private");
+    EXPECT_EQ(reason(), CacheOutcome::Unknown) << "POSTs and errors do not count";
+    hear_cache(counted, 1, "HIT ");
+    hear_cache(counted, 5, " cookie");
+    EXPECT_EQ(reason(), CacheOutcome::Private) << "a test request does not hide the reason";
+    hear_cache(counted, 100, "HIT ");
+    hear_cache(counted, 500, " cookie");
+    EXPECT_EQ(reason(), CacheOutcome::Unknown) << "an author is logged in";
+    hear_cache(counted, 2000, " header");
+    EXPECT_EQ(reason(), CacheOutcome::Header);
+    service::Route emptied = counted_route("web");
+    emptied.cache.epoch = 2;
+    counted.set({emptied});
+    EXPECT_EQ(reason(), CacheOutcome::Unknown);
+    EXPECT_EQ(counted.of("web").since_copy, std::nullopt);
+}
+
 TEST(ProxyTraffic, counts_requests_and_attempts_of_nginx) {
     Counted counted(nginx_traffic());
     counted.hear(nginx_line("http://scrimp_shop|200|10.0.0.1:80|200|0.004"));

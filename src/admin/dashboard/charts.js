@@ -48,7 +48,7 @@ function charts() {
         siteEventList(history));
 }
 
-function requestCharts({ from, hours, events: all }) {
+function requestCharts({ from, hours, current, events: all }) {
     // The charts start with the history, so a new balancer does not show a month of nothing.
     const first = hours.findIndex((each) => "requests" in each);
     const length = first < 0 ? 1 : hours.length - first;
@@ -59,7 +59,9 @@ function requestCharts({ from, hours, events: all }) {
     const frame = { bars, start: Date.parse(from) + skipped * HOUR_MS, step: size * HOUR_MS, marked: all };
     const total = sumOfHours(hours);
     const about = total.isEstimated ? "about " : "";
-    const cached = total.cached ? `, ${Math.floor(100 * total.cached / total.requests)}% from the cache` : "";
+    const sites = current.length > 0 ? current : known.applications.map(({ site }) => site);
+    const hasShare = total.cached > 0 || (total.requests > 0 && sites.some((site) => site.cache));
+    const cached = hasShare ? `, ${Math.floor(100 * total.cached / total.requests)}% from the cache` : "";
     const key = (kind, words) => h("span", h(`i.${kind}`), words);
     return h("figure",
         chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)${cached}`,

@@ -85,6 +85,7 @@ function siteItem(row, shownFixes) {
             site.guards.length > 0 && [" ", h("span.detail", `guarded by ${site.guards.join(", ")}`)]),
         h("div.why",
             siteProblem(site, shownFixes),
+            site.cache_note && h("p", withCode(site.cache_note)),
             row.certificate_overdue && h(`p.${certificateTone(days)}`,
                 days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             h("div.figures", uptimeBar(site), requestsLine(site))),

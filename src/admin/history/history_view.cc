@@ -72,11 +72,11 @@ std::string size_text(std::uint64_t bytes) {
     return fmt::format("{:.1f} TB", size);
 }
 
-std::string volume_text(const SiteFigures& figures) {
+std::string volume_text(const SiteFigures& figures, bool has_cache) {
     return fmt::format(
         "{}{}{}, {} 4xx, {} 5xx, {}{}", counted(figures.requests, "request"),
         figures.estimated > 0 ? " (estimated)" : "",
-        figures.cached == 0
+        figures.cached == 0 && !has_cache
             ? ""
             : fmt::format(", {}% from the cache", 100 * figures.cached / figures.requests),
         figures.client_errors, figures.errors, size_text(figures.bytes),
@@ -249,6 +249,7 @@ std::string HistoryView::site_text(const Site& site) const {
     std::string text = status_line(word_of(site), site.name);
     if (site.problem)
         text += status_line("", fmt::format("{} [{}]", site.reason_and_fix(), site.problem.code()));
+    if (!site.cache_note.empty()) text += status_line("cache", site.cache_note);
     if (hours_.empty()) {
         return text +
                status_line("history", "Run this command on a balancer to see uptime and outages.");
@@ -261,7 +262,7 @@ std::string HistoryView::site_text(const Site& site) const {
             status_line(counted(static_cast<std::size_t>(is_in_days ? hours / day_hours : hours),
                                 is_in_days ? "day" : "hour"),
                         uptime_text(figures, ((hours - 1) * hour_seconds) + (now_ % hour_seconds)));
-        if (figures.requests > 0) text += status_line("", volume_text(figures));
+        if (figures.requests > 0) text += status_line("", volume_text(figures, site.has_cache));
     };
     if (std::ssize(hours_) > day_hours) add_period(day_hours, history.day);
     if (std::ssize(hours_) > week_hours) add_period(week_hours, history.week);

@@ -96,7 +96,7 @@ struct RouteRow {
     std::string certified_name{};
     std::string missing_standby{};        ///< The machine that was its standby, and is gone.
     std::uint32_t concurrency_limit = 0;  ///< 0 if it has none.
-    bool has_cache = false;               ///< The proxy serves cached copies while it is down.
+    bool has_cache = false;               ///< The running proxy caches one of its places.
 };
 
 /// A refused announcement, or a refused application of one.

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/judgement/cache_notes.h"
 #include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/logins.h"
 #include "admin/judgement/own_sites.h"
@@ -240,9 +241,18 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     }
 }
 
-void mention_copies(Site& site, const RouteRow& route) {
-    if (!route.has_cache || site.state != SiteState::Down) return;
-    site.context = join_sentences(site.context, "Visitors receive cached copies of its pages.");
+/// A site that is down mentions copies only if one was served during the outage.
+void describe_cache(Site& site, std::int64_t now) {
+    if (!site.has_cache || !site.traffic) return;
+    if (site.state != SiteState::Down) {
+        site.cache_note = uncached_note("Almost nothing is cached", site.traffic->uncached_reason,
+                                        site.application);
+        return;
+    }
+    const auto outage =
+        site.since ? std::chrono::seconds{now - *site.since} : std::chrono::minutes{1};
+    if (site.traffic->since_copy && *site.traffic->since_copy <= outage)
+        site.context = join_sentences(site.context, "Visitors receive cached copies of its pages.");
 }
 
 Site judge_route(const Situation& situation, const Index& index, const RouteRow& route) {
@@ -253,7 +263,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
     const RolloutStatus* const rollout = situation.rollout;
     if (pool.in_rotation == 0) {
         judge_unserved(site, situation, index, route, pool);
-        mention_copies(site, route);
+        describe_cache(site, situation.now);
     } else if (const LeftOutRow* const out = index.left_out(route)) {
         site.set(SiteState::Down, left_out_problem(*out, situation.proxy));
     } else if (rollout != nullptr && rollout->unheard) {
@@ -263,7 +273,7 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
         site.set(SiteState::Down, unserved_problem(situation.proxy, *rollout));
     } else {
         judge_served(site, situation, index, route, pool);
-        if (!site.problem.is(problems::certificate_expired)) mention_copies(site, route);
+        if (!site.problem.is(problems::certificate_expired)) describe_cache(site, situation.now);
     }
     return site;
 }
@@ -274,7 +284,7 @@ Site judge_vacant(const Situation& situation, const VacantRow& row) {
         std::ranges::count(situation.offline, row.last_backend, &OfflineRow::name) > 0;
     site.set(SiteState::Down, vacant_problem(row, is_offline), row.since);
     site.is_planned = row.maintenance.has_value();
-    mention_copies(site, row.route);
+    describe_cache(site, situation.now);
     return site;
 }
 

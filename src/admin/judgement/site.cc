@@ -66,7 +66,8 @@ Site site_of(const RouteRow& route) {
             .backends = route.upstreams.size(),
             .traffic = route.traffic,
             .guards = route.guards,
-            .has_certificate_gap = static_cast<bool>(route.certificate_gap)};
+            .has_certificate_gap = static_cast<bool>(route.certificate_gap),
+            .has_cache = route.has_cache};
 }
 
 std::string_view name_of(SiteState state) {

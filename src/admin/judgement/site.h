@@ -55,6 +55,8 @@ struct Site {
     bool is_served_anyway = false;
     /// This target is down. The site is only degraded, because another of its targets works.
     bool is_failed_target = false;
+    bool has_cache = false;
+    std::string cache_note{};  ///< Why next to nothing is cached, and the fix; usually empty.
 
     /// Replaces the state and its cause. The new state is not planned.
     void set(SiteState new_state, Problem cause, std::optional<std::int64_t> began = std::nullopt);

@@ -285,6 +285,8 @@ void write_site(JsonWriter& json, const Site& site) {
     if (!site.problem.fix.empty()) json.field("remedy", site.problem.fix);
     if (site.since) json.field("since", rfc3339(*site.since));
     json.list_field("guards", site.guards);
+    if (site.has_cache) json.field("cache", true);
+    if (!site.cache_note.empty()) json.field("cache_note", site.cache_note);
     if (site.traffic) write_requests(json, *site.traffic);
 }
 

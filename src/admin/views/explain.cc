@@ -165,6 +165,8 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
     if (const ClosedRow* const closed = closed_row(*known.routes, route)) {
         made.findings.push_back(closed_finding(*closed, known.members.now));
     }
+    if (!site.cache_note.empty())
+        made.findings.push_back({.about = "cache", .sentence = site.cache_note});
     if (route.certified_until) {
         made.findings.push_back(
             {.about = "certificate",

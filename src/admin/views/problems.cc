@@ -101,6 +101,7 @@ std::string well_site_lines(const std::vector<const Site*>& sites, std::int64_t 
     std::string text;
     std::size_t count = 0;
     std::string_view previous_fix;
+    std::string_view noted_application;  // The paths of an application are counted together.
     for (const Site* const site : sites) {
         if (!is_well(*site) || count++ >= site_lines_max) continue;
         std::string details = site->problem ? with_age(site->reason(), now, site->since) : "";
@@ -109,6 +110,9 @@ std::string well_site_lines(const std::vector<const Site*>& sites, std::int64_t 
         // A fix that many sites share is shown once.
         if (site->problem.fix != previous_fix) text += fix_line(site->problem);
         previous_fix = site->problem.fix;
+        if (site->cache_note.empty() || site->application == noted_application) continue;
+        text += status_line("", site->cache_note);
+        noted_application = site->application;
     }
     return text + more_sites_line(count);
 }

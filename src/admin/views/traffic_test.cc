@@ -83,6 +83,32 @@ TEST(TrafficView, is_in_every_view_of_a_site) {
     EXPECT_EQ((*routes_told)["routes"][0]["upstreams"][0]["requests"]["total"], 1200);
 }
 
+TEST(TrafficView, mentions_copies_only_if_one_was_served_during_the_outage) {
+    RoutesView routes = busy_routes();
+    RouteRow& route = routes.routes.front();
+    route.has_cache = true;
+    route.upstreams.front().since = routes.now - 100;
+    const auto context = [&](std::optional<std::chrono::seconds> since_copy) {
+        route.traffic->since_copy = since_copy;
+        return judge({.now = routes.now, .routes = &routes}).sites.front().context;
+    };
+    EXPECT_EQ(context(std::nullopt), "");
+    EXPECT_EQ(context(std::chrono::seconds{101}), "");
+    EXPECT_EQ(context(std::chrono::seconds{99}), "Visitors receive cached copies of its pages.");
+}
+
+TEST(TrafficView, says_why_nothing_is_cached_without_reporting_a_problem) {
+    RoutesView routes = busy_routes();
+    RouteRow& route = routes.routes.front();
+    route.upstreams = {{.member_name = "b1", .endpoint = "10.0.0.7:80"}};
+    route.traffic->uncached_reason = proxy::CacheOutcome::NoLifetime;
+    EXPECT_EQ(judge({.now = routes.now, .routes = &routes}).sites.front().cache_note, "");
+    route.has_cache = true;
+    const StatusView status{.judged = judge({.now = routes.now, .routes = &routes})};
+    EXPECT_TRUE(status.judged.problems.empty());
+    EXPECT_NE(status_text(status).find("`scrimplb set web cache-lifetime 10s`"), std::string::npos);
+}
+
 TEST(TrafficView, is_counted_for_prometheus) {
     RoutesView routes = busy_routes();
     const auto told = [&routes] {

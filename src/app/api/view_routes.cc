@@ -1,7 +1,6 @@
 #include "app/api/routes.h"
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -10,6 +9,7 @@
 #include "admin/dashboard/troubleshooting_page.h"
 #include "admin/http/http.h"
 #include "admin/http/index.h"
+#include "admin/judgement/cache_notes.h"
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
@@ -52,8 +52,8 @@ void send_explanation(const admin::Request& request, const admin::ExplainView& v
     reply->send(response);
 }
 
-/// A check for which every status is unexpected, so that its reason has the status. Nothing if the
-/// subject is no URL of a site, since no other port of this machine is to be asked.
+/// Returns a check that accepts every status. Returns nothing if the subject is not the URL of a
+/// site, since no other port of this machine is to be asked.
 std::optional<service::Check> trial_of(const std::string& url, const admin::RoutesView& routes,
                                        const LoadBalancerConfig& config) {
     const auto parsed = service::parse_url(url, [](const std::string& domain) { return domain; });
@@ -77,22 +77,24 @@ std::optional<service::Check> trial_of(const std::string& url, const admin::Rout
                           .path = target.starts_with('/') ? target : "/" + target,
                           .host = host,
                           .headers = {{"User-Agent", "scrimplb-explain"}},
-                          .statuses = {{0, 0}},
-                          .timeout = trial_longest};
+                          .statuses = {{200, 999}},
+                          .timeout = trial_longest,
+                          .keeps_head = true};
 }
 
-admin::TrialRequest result_of(const std::string& url, const std::string& reason, Duration took) {
-    const std::string words(service::words_of_reason(reason));
-    admin::TrialRequest trial{.url = url};
-    std::from_chars(words.data(), words.data() + words.size(), trial.status);
+admin::TrialRequest result_of(const std::string& url, const service::CheckOutcome& outcome,
+                              Duration took) {
+    const std::string& reason = outcome.reason;
+    admin::TrialRequest trial{.url = url, .status = outcome.status()};
     if (trial.status != 0) {
-        trial.result = "status " + words + " after " + rough_text(took);
+        trial.result = "status " + std::to_string(trial.status) + " after " + rough_text(took);
         if (trial.status == 403) trial.result += " (the request came from 127.0.0.1)";
         if (trial.status == 504) trial.result += late_remedy;
     } else if (reason == service::reason::timeout) {
         trial.result = "no answer in " + rough_text(trial_longest) + late_remedy;
     } else {
-        trial.result = reason == service::reason::refused ? "connection refused" : words;
+        trial.result = reason == service::reason::refused ? "connection refused"
+                                                          : service::words_of_reason(reason);
     }
     return trial;
 }
@@ -152,11 +154,21 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
                  " rejects requests from this machine that have no PROXY protocol header"});
     }
     if (!trial || needs_header) return send_explanation(request, *view, reply);
+    std::string cached;  // The application of the URL, if it has a cache.
+    for (const admin::RouteRow* const route :
+         admin::routes_for(routes, admin::subject_of(subject->second), views.routing_table())) {
+        if (route->has_cache) cached = route->application;
+    }
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     run->emplace(loop, *trial, *parse_ip("127.0.0.1", trial->port),
                  [=, view = *std::move(view), url = subject->second,
                   began = runtime::now()](const service::CheckOutcome& outcome) mutable {
-                     view.request = result_of(url, outcome.reason, runtime::now() - began);
+                     view.request = result_of(url, outcome, runtime::now() - began);
+                     if (!cached.empty() && outcome.status() < 400) {
+                         view.request->result +=
+                             admin::uncached_note("; this page is not cached",
+                                                  admin::cache_reason_in(outcome.head), cached);
+                     }
                      send_explanation(request, view, reply);
                      run->reset();
                  });

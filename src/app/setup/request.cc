@@ -5,10 +5,8 @@
 #include "admin/judgement/words.h"
 #include "app/certificates/handshakes.h"
 #include "app/certificates/pair.h"
-#include "base/ascii.h"
 #include "plan/sites/test_request.h"
 #include "runtime/drivers/health_driver.h"
-#include "service/application/conditions.h"
 
 namespace scrimp::app {
 namespace {
@@ -35,15 +33,14 @@ Result<void> try_connection(const Endpoint& to) {
     return outcome.well ? Result<void>() : fail(admin::reason_words(outcome.reason));
 }
 
-Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
-                        const std::string& path) {
+Result<TestResponse> try_request(const Endpoint& to, bool tls, const std::string& host,
+                                 const std::string& path) {
     service::Check request = plan::test_request(to.port, tls, host, path);
-    request.is_remote = true;
-    request.statuses = {{0, 0}};  // No status passes, so the reason contains the status.
+    request.is_remote = request.keeps_head = true;
+    request.statuses = {{200, 999}};
     const service::CheckOutcome outcome = run_check_once(request, to);
-    const auto status = ascii::parse_integer<int>(service::words_of_reason(outcome.reason));
-    if (!status) return fail(admin::reason_words(outcome.reason));
-    return *status;
+    if (!outcome.well) return fail(admin::reason_words(outcome.reason));
+    return TestResponse{outcome.status(), outcome.head};
 }
 
 std::vector<service::Domain> presented_names(const Endpoint& to, const std::string& host) {

@@ -17,9 +17,14 @@ namespace scrimp::app {
 /// Whether the port accepts a connection. The error is why not, in a few words.
 [[nodiscard]] Result<void> try_connection(const Endpoint& to);
 
-/// The status of a plan::test_request(). Any certificate is accepted.
-[[nodiscard]] Result<int> try_request(const Endpoint& to, bool tls, const std::string& host,
-                                      const std::string& path);
+struct TestResponse {
+    int status = 0;
+    std::string head{};  ///< See service::CheckOutcome::head.
+};
+
+/// Sends a plan::test_request(). Any certificate is accepted.
+[[nodiscard]] Result<TestResponse> try_request(const Endpoint& to, bool tls,
+                                               const std::string& host, const std::string& path);
 
 /// The names in the certificate that a handshake for `host` gets; empty if it fails.
 [[nodiscard]] std::vector<service::Domain> presented_names(const Endpoint& to,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/judgement/cache_notes.h"
 #include "admin/judgement/own_sites.h"
 #include "admin/views/answers.h"
 #include "app/setup/balancer_queries.h"
@@ -54,8 +55,10 @@ void visit_balancer(const service::Application& application, const std::string& 
     if (passes_tls(application)) {
         probe.presented_names = presented_names(probe.address, service::sample_host_of(domain));
     } else if (has_requests(application) && !is_grpc(application.protocol)) {
-        probe.status =
+        const auto response =
             try_request(probe.address, probe.report.tls, domain, paths_of(application).front());
+        probe.status = response.map([](const TestResponse& each) { return each.status; });
+        if (response) probe.cache = admin::cache_reason_in(response->head);
     }
 }
 

@@ -6,12 +6,14 @@
 #include <fmt/format.h>
 
 #include "admin/https/passed_certificates.h"
+#include "admin/judgement/cache_notes.h"
 #include "admin/judgement/typed_domain.h"
 #include "plan/sites/lasting_problems.h"
 #include "problems/catalogue.h"
 #include "service/application/local.h"
 #include "service/application/page_path.h"
 #include "service/routing/places.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::plan {
 namespace {
@@ -126,6 +128,18 @@ std::vector<ReportLine> dns_steps(const service::Application& application,
                          " to the balancer's public address, if it does not lead there yet"}};
 }
 
+/// A front page that redirects or is missing says nothing about the site's other pages.
+void add_cache_note(const service::Application& application, const SiteProbe& probe,
+                    SiteVerdict& verdict) {
+    if (!service::is_cacheable(application)) return;
+    for (const BalancerProbe& each : probe.balancers) {
+        if (each.status != 200) continue;
+        std::string note =
+            admin::uncached_note("this page is not cached", each.cache, application.name.text());
+        if (!note.empty()) return verdict.findings.push_back({"cache", std::move(note)});
+    }
+}
+
 SiteVerdict verdict_for(const Problem& problem) {
     return {is_lasting(problem) ? SiteVerdict::Kind::Broken : SiteVerdict::Kind::NotYet,
             {problem.text()}};
@@ -150,6 +164,7 @@ SiteVerdict judge_site(const service::Application& application, const std::strin
         if (works) works = judge_visit(application, domain, each, verdict);
         if (!works) return {SiteVerdict::Kind::NotYet, works.error()};
     }
+    add_cache_note(application, probe, verdict);
     if (service::is_standby(application)) {
         verdict.findings.push_back(
             {"standby",

@@ -8,6 +8,7 @@
 
 #include "admin/views/site_report.h"
 #include "base/result.h"
+#include "proxy/generator/traffic.h"
 #include "service/application/application.h"
 
 namespace scrimp::plan {
@@ -29,6 +30,7 @@ struct BalancerProbe {
     Result<int> status = 0;  ///< The status of a test request, or 0 if the protocol has none.
     std::vector<service::Domain>
         presented_names{};  ///< The certificate's names, for `tls-passthrough`.
+    proxy::CacheOutcome cache = proxy::CacheOutcome::Unknown;  ///< From the test request.
 };
 
 struct SiteProbe {

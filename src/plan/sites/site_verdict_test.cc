@@ -31,6 +31,21 @@ TEST(SiteVerdicts, require_a_local_target_to_work_only_on_its_own_balancer) {
     EXPECT_EQ(kind_of({.is_self = true, .status = 503}, "127.0.0.1"), Kind::NotYet);
 }
 
+TEST(SiteVerdicts, say_once_why_the_front_page_is_not_cached) {
+    const auto notes = [](const std::string& cache, int status) {
+        const auto applications = tests::applications_of(
+            {"{'name':'a','domains':['a.x'],'application-port':80,'cache':" + cache + "}"});
+        const BalancerProbe probe{.status = status, .cache = proxy::CacheOutcome::Private};
+        const SiteVerdict verdict =
+            judge_site(applications.front(), "a.x", {.balancers = {probe, probe}});
+        EXPECT_EQ(verdict.kind, Kind::Works);
+        return std::ranges::count(verdict.findings, "cache", &ReportLine::topic);
+    };
+    EXPECT_EQ(notes("true", 200), 1);
+    EXPECT_EQ(notes("true", 302), 0);
+    EXPECT_EQ(notes("false", 200), 0);
+}
+
 TEST(SiteVerdicts, wait_for_a_certificate_only_while_it_is_being_ordered) {
     using enum admin::OrderState;
     for (const auto& [order, kind] :

@@ -64,6 +64,40 @@ struct Latencies {
     }
 };
 
+/// The words of X-Cache-Reason, in the order of CacheOutcome.
+constexpr std::array<std::string_view, 14> cache_reason_words{
+    "",       "",     "set-cookie", "private", "no-store",  "no-cache", "no-lifetime",
+    "status", "size", "vary",       "age",     "disk-full", "cookie",   "header"};
+static_assert(cache_reason_words.size() == static_cast<std::size_t>(CacheOutcome::Header) + 1);
+
+/// Counts the cache's outcomes for a site's recent requests.
+class CacheTally {
+  public:
+    void add(CacheOutcome outcome) {
+        if (outcome == CacheOutcome::Unknown) return;
+        ++counts_[static_cast<std::size_t>(outcome)];
+        if (total() < remembered_max) return;
+        for (std::uint16_t& each : counts_) each /= 2;
+    }
+    [[nodiscard]] CacheOutcome uncached_reason() const {
+        const int cached = counts_[static_cast<std::size_t>(CacheOutcome::Cached)];
+        if (total() < requests_min || cached * requests_min >= total())
+            return CacheOutcome::Unknown;
+        return static_cast<CacheOutcome>(std::ranges::max_element(counts_) - counts_.begin());
+    }
+
+  private:
+    /// A cache works if one in so many requests uses it. The few test requests of `serve` and
+    /// `explain` therefore neither cause nor hide a reason.
+    static constexpr int requests_min = 20;
+    /// A logged-in author's session does not outweigh this many requests of guests.
+    static constexpr int remembered_max = 1000;
+
+    [[nodiscard]] int total() const { return std::accumulate(counts_.begin(), counts_.end(), 0); }
+
+    std::array<std::uint16_t, cache_reason_words.size()> counts_{};
+};
+
 constexpr std::int64_t steps_in_minute = std::chrono::seconds{60} / traffic_step;
 constexpr std::int64_t steps_in_half = steps_in_minute / 2;
 
@@ -72,6 +106,13 @@ std::int64_t step_at(Instant now) {
 }
 
 }  // namespace
+
+CacheOutcome cache_reason_named(std::string_view word) {
+    const auto* const found = std::ranges::find(cache_reason_words, word);
+    return found == cache_reason_words.end()
+               ? CacheOutcome::Unknown
+               : static_cast<CacheOutcome>(found - cache_reason_words.begin());
+}
 
 service::RequestOutcomes outcome_of_status(unsigned status) {
     if (status == 0 || status == 499 || status == 504) return {.unanswered = 1};
@@ -87,6 +128,8 @@ struct TrafficMeter::Counts {
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;
     std::uint64_t cached = 0;
+    CacheTally cache{};
+    std::optional<Instant> latest_copy{};
     bool ended_well = false;
     std::int64_t step = 0;                           ///< The latest one with a request.
     std::array<TrafficStep, traffic_steps> steps{};  ///< Each at its number modulo their count.
@@ -123,6 +166,8 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     counts.client_errors += served.client_errors;
     counts.bytes += served.bytes;
     counts.cached += served.cached;
+    counts.cache.add(served.cache_outcome);
+    if (served.cached > 0) counts.latest_copy = now;
     if (served.requests == 0) return;
     counts.advance(step_at(now));
     counts.requests += served.requests;
@@ -141,6 +186,12 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     counts.now.classes[class_of(*served.latency)] += static_cast<std::uint32_t>(served.requests);
 }
 
+void TrafficMeter::handle_emptied_cache() {
+    if (!counts_) return;
+    counts_->cache = {};
+    counts_->latest_copy.reset();
+}
+
 TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps) const {
     TrafficFigures figures;
     if (!counts_) return figures;
@@ -154,6 +205,9 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     figures.bytes = counts.bytes;
     figures.timed = counts.timed;
     figures.cached = counts.cached;
+    figures.uncached_reason = counts.cache.uncached_reason();
+    if (counts.latest_copy)
+        figures.since_copy = std::chrono::floor<std::chrono::seconds>(now - *counts.latest_copy);
     const std::int64_t step = step_at(now);
     for (std::size_t i = 0; i < figures.steps.size(); ++i) {
         figures.steps[i] = counts.step_of(step - static_cast<std::int64_t>(traffic_steps - 1 - i));
@@ -201,9 +255,12 @@ void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::stri
         std::vector<Endpoint> endpoints;
         for (const std::size_t i : own_routes) {
             names_.push_back({names[i], site});
+            sites_.back().epochs += routes[i]->cache.epoch;
             for (const service::Upstream& each : routes[i]->upstreams)
                 endpoints.push_back(each.endpoint);
         }
+        if (known != nullptr && known->epochs != sites_.back().epochs)
+            sites_.back().all.handle_emptied_cache();
         sort_and_deduplicate(endpoints);
         for (const Endpoint& endpoint : endpoints) {
             backends_.push_back({{site, endpoint}});

@@ -24,6 +24,27 @@
 
 namespace scrimp::proxy {
 
+/// What the cache has done with a request. The values from SetCookie on say why the response did
+/// not result in a fresh copy.
+enum class CacheOutcome : std::uint8_t {
+    Unknown,  ///< The request says nothing about the cache, for example because it is a POST.
+    Cached,   ///< The response was a fresh copy, or has become one.
+    SetCookie,
+    Private,
+    NoStore,
+    NoCache,
+    NoLifetime,
+    Status,
+    Size,
+    Vary,
+    Age,
+    DiskFull,
+    Cookie,
+    Header,
+};
+/// Returns the outcome for a value of the header X-Cache-Reason, or Unknown.
+[[nodiscard]] CacheOutcome cache_reason_named(std::string_view word);
+
 /// Requests that have ended: one, or all since the proxy was asked last.
 struct ServedRequests {
     std::uint64_t requests = 1;
@@ -33,6 +54,7 @@ struct ServedRequests {
     std::uint64_t client_errors = 0;  ///< Responses with a status of 4xx.
     std::uint64_t bytes = 0;          ///< Sent to clients.
     std::uint64_t cached = 0;         ///< Responses that came from the proxy's cache.
+    CacheOutcome cache_outcome = CacheOutcome::Unknown;
 };
 
 /// One request with this HTTP status. 0 and 499 say that the client has gone, 504 that the proxy
@@ -67,6 +89,10 @@ struct TrafficFigures {
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;  ///< The requests that `latencies` covers.
     std::uint64_t cached = 0;
+    // Since the cache was last emptied:
+    /// The most frequent reason if the cache serves or stores next to nothing, otherwise Unknown.
+    CacheOutcome uncached_reason = CacheOutcome::Unknown;
+    std::optional<std::chrono::seconds> since_copy{};  ///< The time since a copy was served.
     friend bool operator==(const TrafficFigures&, const TrafficFigures&) = default;
 };
 
@@ -74,6 +100,8 @@ struct TrafficFigures {
 class TrafficMeter {
   public:
     void add(Instant now, const ServedRequests& served);
+    /// Forgets what the cache has done so far.
+    void handle_emptied_cache();
     /// `began`: when counting began. Without `with_steps`, the history is left out.
     [[nodiscard]] TrafficFigures figures(Instant now, Instant began, bool with_steps) const;
 
@@ -123,6 +151,7 @@ class TrafficCounts {
         service::Name application;
         std::uint16_t listen_port = 0;
         TrafficMeter all{};
+        std::uint64_t epochs = 0;  ///< The sum of its routes' cache epochs.
 
         [[nodiscard]] NameOnPort key() const { return {application.text(), listen_port}; }
     };

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "proxy/generator/traffic.h"
+#include "proxy/nginx/loopback.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/upstream_names.h"
 #include "text/url.h"
@@ -46,6 +47,21 @@ ServedRequests served_with(std::uint32_t scale, std::string_view status,
     return {.requests = scale, .errors = is_error ? scale : 0U, .latency = latency};
 }
 
+bool is_backend_address(std::string_view address) {
+    return !address.starts_with(nginx_inner_network) && !address.starts_with(nginx_cache_network) &&
+           !address.starts_with("scrimp-");
+}
+
+/// `source` is $upstream_cache_status. Errors and the copies in an outage do not show whether the
+/// site's pages can be cached.
+CacheOutcome cache_outcome_of(std::string_view status, std::string_view source,
+                              std::string_view reason) {
+    if (source == "HIT" || source == "UPDATING") return CacheOutcome::Cached;
+    if (source == "STALE" || status >= "400") return CacheOutcome::Unknown;
+    const bool is_stored = reason.empty() && (source == "MISS" || source == "EXPIRED");
+    return is_stored ? CacheOutcome::Cached : cache_reason_named(reason);
+}
+
 class NginxTrafficReader final : public TrafficReader {
   public:
     void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
@@ -63,20 +79,21 @@ class NginxTrafficReader final : public TrafficReader {
         std::string_view statuses = take_value(text, "|");
         std::string_view latencies = take_value(text, "|");
         const auto bytes = number_of<std::uint64_t>(take_value(text, "|"));
-        const std::string_view cache = text;
+        const std::string_view cache = take_value(text, " ");
         std::optional<double> latency;
         while (!endpoints.empty()) {
             const std::string_view endpoint = take_attempt(endpoints);
             latency = number_of<double>(take_attempt(latencies));
             const std::string_view attempt = take_attempt(statuses);
-            if (endpoint.starts_with(nginx_inner_network)) continue;
+            if (!is_backend_address(endpoint)) continue;
             traffic.add(now, site, endpoint, served_with(scale, attempt, latency));
             traffic.observe(now, site, endpoint,
                             outcome_of_status(number_of<unsigned>(attempt).value_or(0)));
         }
         if (cache == nginx_origin_word) return;
         ServedRequests served = served_with(scale, status, latency);
-        served.cached = cache.empty() || cache == "MISS" || cache == "EXPIRED" ? 0 : scale;
+        served.cached = cache == "HIT" || cache == "STALE" || cache == "UPDATING" ? scale : 0;
+        served.cache_outcome = cache_outcome_of(status, cache, text);
         served.client_errors = status.starts_with('4') ? scale : 0;
         served.bytes = scale * bytes.value_or(0);
         traffic.add(now, site, served);
