@@ -28,11 +28,13 @@ std::string cause_and_fix_of(proxy::CacheOutcome reason, std::string_view site) 
         case NoStore:
             return marked("no-store");
         case NoCache:
-            return marked("no-cache");
+            return "the application sends `no-cache`, `must-revalidate` or a past `Expires`. Make "
+                   "it send `Cache-Control: public, max-age=10` for pages that are the same for "
+                   "all guests";
         case NoLifetime:
             return fmt::format(
-                "the application sends no lifetime, so copies are used only in an outage. To use "
-                "them all the time, run `scrimplb set {} cache-lifetime 10s`",
+                "the application sends no lifetime or `max-age=0`, so pages are kept only for "
+                "outages. To serve copies at all times, run `scrimplb set {} cache-lifetime 10s`",
                 site);
         case Status:
             return "the application responds with a status that is never stored, such as a "

@@ -131,8 +131,8 @@ ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service:
         recorder.begin_command(site.command);
         proposal.changes = recorder.record(runtime::unix_seconds(), files, machine.facts.changes);
     }
-    proposal.repaged =
-        plan::with_other_pages(service::with_paths_apart(own), proposal.applications);
+    proposal.outdated =
+        plan::outdated_caches(service::with_paths_apart(own), proposal.applications);
     if (!site.compares_pages) {
         std::ranges::for_each(proposal.applications, remove_pages);
         std::ranges::for_each(proposal.changes, remove_pages, &service::OptionChange::application);

@@ -50,12 +50,12 @@ void remove_inner_sites(std::set<std::string>& sites) {
 }  // namespace
 
 CacheChanges compare_caches(const service::RoutingTable& before, const service::RoutingTable& after,
-                            const std::set<std::string>& repaged) {
+                            const std::set<std::string>& outdated) {
     if (std::ranges::none_of(before.routes, service::is_cacheable, &service::Route::application))
         return {};
     service::SiteCaches caches;
     const service::RoutingTable earlier = with_epochs(before, caches);
-    caches.purge([&repaged](const auto& each) { return repaged.contains(each.name.folded()); });
+    caches.purge([&outdated](const auto& each) { return outdated.contains(each.name.folded()); });
     const service::RoutingTable later = with_epochs(after, caches);
     const service::RouteIndex old_index(earlier);
     const service::RouteIndex new_index(later);
@@ -74,18 +74,23 @@ CacheChanges compare_caches(const service::RoutingTable& before, const service::
     return changes;
 }
 
-std::set<std::string> with_other_pages(std::span<const service::Application> before,
-                                       std::span<const service::Application> after) {
-    const auto pages = [](const service::Application& each) {
-        return std::tie(each.options->error_page, each.options->maintenance_page);
+std::set<std::string> outdated_caches(std::span<const service::Application> before,
+                                      std::span<const service::Application> after) {
+    const auto key_of = [](const service::Application& each) {
+        return std::tuple(each.name, each.listen_port, service::paths_of(each).front());
     };
-    std::map<service::SiteKey, const service::Application*> known;
-    for (const service::Application& each : before) known[service::SiteKey::first_of(each)] = &each;
+    const auto compared = [](const service::Application& each) {
+        return std::tie(each.domains, each.options->error_page, each.options->maintenance_page);
+    };
+    std::multimap<decltype(key_of(before.front())), const service::Application*> known;
+    for (const service::Application& each : before) known.emplace(key_of(each), &each);
     std::set<std::string> names;
     for (const service::Application& each : after) {
-        const auto found = known.find(service::SiteKey::first_of(each));
-        if (found != known.end() && pages(*found->second) != pages(each))
-            names.insert(each.name.folded());
+        const auto [first, last] = known.equal_range(key_of(each));
+        const auto is_same = [&](const auto& old) {
+            return compared(*old.second) == compared(each);
+        };
+        if (first != last && std::none_of(first, last, is_same)) names.insert(each.name.folded());
     }
     return names;
 }

@@ -18,15 +18,15 @@ struct CacheChanges {
     std::set<std::string> emptied{};
 };
 
-/// The tables may lack the error and maintenance pages, so `repaged` names the applications whose
-/// pages change (with_other_pages()).
+/// A proposal lacks the error and maintenance pages, so the tables cannot show every change.
+/// `outdated` is the result of outdated_caches() for the complete applications.
 [[nodiscard]] CacheChanges compare_caches(const service::RoutingTable& before,
                                           const service::RoutingTable& after,
-                                          const std::set<std::string>& repaged = {});
+                                          const std::set<std::string>& outdated = {});
 
-/// Returns the lower-case names of the applications in `after` whose pages were different before.
-[[nodiscard]] std::set<std::string> with_other_pages(std::span<const service::Application> before,
-                                                     std::span<const service::Application> after);
+/// Returns the lower-case names of the applications in `after` that get other pages or domains.
+[[nodiscard]] std::set<std::string> outdated_caches(std::span<const service::Application> before,
+                                                    std::span<const service::Application> after);
 
 /// Returns a line for the command's report, or "" if no cache is affected.
 [[nodiscard]] std::string cache_changes_text(const CacheChanges& changes);

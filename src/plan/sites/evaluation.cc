@@ -166,7 +166,7 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
                       {service::RouteIndex(table_after), after->backends()}, name, proposal);
     evaluation.replaced = std::move(replaced);
     if (registry.policy().has_cache)
-        evaluation.caches = compare_caches(table_before, table_after, proposal.repaged);
+        evaluation.caches = compare_caches(table_before, table_after, proposal.outdated);
     evaluation.ended = ending_sites(*before, *after);
     evaluation.dependents = dependent_sites(table_after, proposal);
     evaluation.rejections = new_rejections(*before, *after, name, proposal);
@@ -213,7 +213,7 @@ Evaluation evaluate_locally(std::vector<service::Application> applications,
         compare_views({service::RouteIndex(table_before), {&before, 1}},
                       {service::RouteIndex(table_after), {&after, 1}}, "", proposal);
     evaluation.caches =
-        compare_caches(pooled_table(current), pooled_table(proposed), proposal.repaged);
+        compare_caches(pooled_table(current), pooled_table(proposed), proposal.outdated);
     return evaluation;
 }
 

@@ -45,7 +45,7 @@ struct Proposal {
     std::vector<service::OptionChange> changes{};  ///< The machine would also record these.
     /// The real path of each of the machine's folders whose path contains a symbolic link.
     std::map<std::string, std::string> real_folders{};
-    std::set<std::string> repaged{};  ///< See compare_caches().
+    std::set<std::string> outdated{};  ///< See compare_caches().
 };
 void visit_fields(StructFields& json, Proposal& proposal);
 

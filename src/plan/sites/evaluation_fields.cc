@@ -32,7 +32,7 @@ void visit_fields(StructFields& json, Proposal& proposal) {
     json.unless_empty("all_rejections", proposal.lists_all_rejections);
     json.unless_empty("listen_port", proposal.listen_port);
     json.unless_empty("real_folders", proposal.real_folders, any_text);
-    json.unless_empty("repaged", proposal.repaged, {.entries = 2 * service::applications_max});
+    json.unless_empty("outdated", proposal.outdated, {.entries = 2 * service::applications_max});
     service::visit_changes(json, proposal.changes);
     visit_applications(json, "applications", proposal.applications, true);
 }

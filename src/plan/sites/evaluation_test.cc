@@ -133,7 +133,9 @@ TEST_F(Evaluating, says_which_caches_a_change_turns_off_or_empties) {
     }
     EXPECT_EQ(review({}, {}, {"a"}).caches, off);
     Proposal proposal = proposal_of({cached()});
-    proposal.repaged = {"a"};
+    const auto before = tests::applications_of({cached()});
+    EXPECT_TRUE(outdated_caches(before, before).empty());
+    proposal.outdated = outdated_caches(before, tests::applications_of({app("a", "b.x")}));
     EXPECT_EQ(review_plan({}, ask(proposal)).caches, emptied);
 }
 

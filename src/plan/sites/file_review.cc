@@ -118,7 +118,7 @@ std::vector<std::string> reload_lines(const std::vector<service::Application>& b
                                       const std::vector<service::Application>& after) {
     if (before == after) return {};
     Proposal proposal = replacing(before, after);
-    proposal.repaged = with_other_pages(before, after);
+    proposal.outdated = outdated_caches(before, after);
     return printed_lines(evaluate_locally(before, proposal));
 }
 
