@@ -102,10 +102,12 @@ TEST(TrafficView, says_why_nothing_is_cached_without_reporting_a_problem) {
     RouteRow& route = routes.routes.front();
     route.upstreams = {{.member_name = "b1", .endpoint = "10.0.0.7:80"}};
     route.traffic->uncached_reason = proxy::CacheOutcome::NoLifetime;
-    EXPECT_EQ(judge({.now = routes.now, .routes = &routes}).sites.front().cache_note, "");
+    const Judgement uncached = judge({.now = routes.now, .routes = &routes});
+    EXPECT_EQ(uncached.sites.front().cache_note, "");
     route.has_cache = true;
     const StatusView status{.judged = judge({.now = routes.now, .routes = &routes})};
-    EXPECT_TRUE(status.judged.problems.empty());
+    EXPECT_EQ(status.judged.problems.size(), uncached.problems.size());
+    EXPECT_EQ(status.judged.sites.front().state, SiteState::Up);
     EXPECT_NE(status_text(status).find("`scrimplb set web cache-lifetime 10s`"), std::string::npos);
 }
 

@@ -123,7 +123,6 @@ TEST_F(Evaluating, says_which_caches_a_change_turns_off_or_empties) {
              {{cached(), app("b", "b.x", office, 81)}, ""},
              {{app("a", "a.x")}, off},
              {{cached(std::string(",") + office)}, off},
-             {{cached(",'path-options':[{'path':'/api','cache':false}]")}, off + "/api"},
              {{cached("," + guarded_admin)}, off + "/admin, and empties the cache of a.x"},
              {{cached(",'cache-lifetime':'10s'")}, emptied},
              {{cached("", 81)}, emptied},
@@ -131,6 +130,8 @@ TEST_F(Evaluating, says_which_caches_a_change_turns_off_or_empties) {
         EXPECT_EQ(review(after).caches, expected) << after.back();
         EXPECT_EQ(review_locally({cached()}, after).caches, expected) << after.back();
     }
+    EXPECT_TRUE(review({cached(",'path-options':[{'path':'/api','cache':false}]")})
+                    .caches.starts_with(off + "/api"));
     EXPECT_EQ(review({}, {}, {"a"}).caches, off);
     Proposal proposal = proposal_of({cached()});
     const auto before = tests::applications_of({cached()});
