@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "base/lines.h"
 #include "base/strings.h"
-#include "service/input/site.h"
 #include "service/routing/route_index.h"
 #include "service/routing/site_memory.h"
 #include "text/text_format.h"
@@ -26,13 +26,14 @@ void visit_fields(StructFields& json, PurgeResponse& response) {
 
 std::set<std::string> sites_at_address(const RoutingTable& table, std::string_view subject) {
     const auto is_named = [subject](const Application& each) { return is_called(each, subject); };
-    const auto url = parse_url(subject, [](const std::string& domain) { return domain; });
-    if (!url || std::ranges::any_of(table.routes, is_named, &Route::application) ||
+    if (std::ranges::any_of(table.routes, is_named, &Route::application) ||
         std::ranges::any_of(table.closed, is_named))
         return {};
     const RouteIndex index(table);
-    const std::string& name = url->origin.domains.front();
-    const std::uint16_t typed_port = url->origin.port.value_or(0);
+    std::string_view authority = subject.substr(0, subject.find('/'));
+    const std::string_view path = subject.substr(authority.size());
+    const std::string name = lower(take_until(authority, ':'));
+    const std::uint16_t typed_port = parse_port(authority).value_or(0);
     std::set<std::uint32_t> ports{typed_port};
     if (index.host(typed_port, name) == nullptr) {
         for (const auto& [key, host] : index.hosts()) ports.insert(key.first);
@@ -42,10 +43,9 @@ std::set<std::string> sites_at_address(const RoutingTable& table, std::string_vi
         const HostRoutes* const host = index.host(port, name);
         if (host == nullptr) continue;
         std::string site = host->domain().text();
-        if (port == typed_port && port != standard_http_port && port != standard_https_port)
-            site += fmt::format(":{}", port);
-        if (!url->target.empty()) {
-            const RouteMatcher* const receiver = host->match(normalized_request_path(url->target));
+        if (port == typed_port && port != 80 && port != 443) site += fmt::format(":{}", port);
+        if (!path.empty()) {
+            const RouteMatcher* const receiver = host->match(normalized_request_path(path));
             if (receiver == nullptr) continue;
             site += without_slash(receiver->path);
         }
