@@ -410,7 +410,7 @@ class Outages(CachedSiteCase):
         self.assert_copies(500)
         self.blog.stop()
         self.assert_copies()
-        self.wait_status("down", COPIES)
+        self.wait_status("down", COPIES, visited=self.url)
         self.blog.status, self.blog.version = 0, "v2"
         self.blog.start()
         wait_until(lambda: self.get(self.url).body == "v2 for anybody", 30, "the page is updated")
@@ -420,10 +420,11 @@ class Outages(CachedSiteCase):
             "type": "http", "path": "/", "interval": "1s", "timeout": "500ms"}})
         url = self.stored(SECOND)
         self.blog.is_running.clear()
-        self.wait_status("down", COPIES)
+        self.wait_status("down")
         self.cluster.wait_quiet()
         self.assertEqual(self.origin(url), "STALE")  # The usual timeout is an hour.
         self.assertEqual(self.origin(url, {**ALICE, "Sec-Fetch-Dest": "script"}), "STALE")
+        self.wait_status("down", COPIES, visited=url)
 
     def test_copies_outlast_the_backend_and_a_reboot_of_the_balancer(self):
         self.prepare()
@@ -438,7 +439,7 @@ class Outages(CachedSiteCase):
         self.cluster.nginx.start()
         self.assert_copies()
         self.cluster.balancer.start()
-        self.wait_status("down", COPIES)
+        self.wait_status("down", COPIES, visited=self.url)
         self.cluster.wait_quiet()
         self.assert_copies()
         self.run_on(self.cluster.balancer, "purge", BLOG)

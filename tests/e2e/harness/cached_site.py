@@ -167,8 +167,10 @@ class CachedSiteCase(ClusterCase):
             (f"GET {url} HTTP/1.1", f"Host: {BLOG}:{port}", *headers, "", "")).encode())
         return connection
 
-    def wait_status(self, *parts):
+    def wait_status(self, *parts, visited=None):
         def has_all():
+            if visited:
+                self.get(visited)
             text = " ".join(self.run_on(self.cluster.balancer, "status", status=None).split())
             return all(part in text for part in parts)
         wait_until(has_all, 60, f"status says {parts}", 0.2)
