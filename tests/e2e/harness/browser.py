@@ -26,9 +26,9 @@ class Stale(AssertionError):
 
 
 class Browser:
-    """Use as a context manager."""
+    """Use as a context manager. `flags` are added to Chromium's command line."""
 
-    def __init__(self):
+    def __init__(self, *flags):
         if DRIVER is None:
             raise FileNotFoundError("no chromedriver: ./dev setup installs chromium-driver")
         self._directory = tempfile.mkdtemp(prefix="scrimp-browser-")
@@ -37,7 +37,7 @@ class Browser:
                                os.path.join(self._directory, "driver.log"))
         try:
             wait_until(lambda: self._ask("GET", "/status")["ready"], 20, "chromedriver is ready")
-            self._session = f"/session/{self._start()}"
+            self._session = f"/session/{self._start(flags)}"
         except BaseException:
             self._end()
             raise
@@ -62,11 +62,11 @@ class Browser:
                 pass  # It has ended by itself.
         shutil.rmtree(self._directory, ignore_errors=True)
 
-    def _start(self):
+    def _start(self, more_flags):
         flags = ["--headless", "--disable-gpu", "--disable-background-networking",
                  "--disable-dev-shm-usage",
                  "--force-prefers-reduced-motion",  # What scrolls smoothly is missed by a click.
-                 f"--user-data-dir={self._directory}/profile"]
+                 f"--user-data-dir={self._directory}/profile", *more_flags]
         if os.getuid() == 0:
             flags.append("--no-sandbox")  # Chromium refuses to run as root with it.
         return self._ask("POST", "/session", {"capabilities": {"alwaysMatch": {
@@ -146,11 +146,14 @@ class Browser:
                 for line in self._do("se/log", {"type": "browser"})
                 if not line["message"].startswith("chrome://")]  # The tab that it starts with.
 
+    def events(self):
+        """Returns the DevTools events since the last call, each with its method and params."""
+        return [json.loads(line["message"])["message"]
+                for line in self._do("se/log", {"type": "performance"})]
+
     def asked(self):
         """The addresses on the network that were asked since this was last asked."""
-        messages = (json.loads(line["message"])["message"]
-                    for line in self._do("se/log", {"type": "performance"}))
-        urls = [message["params"]["request"]["url"] for message in messages
+        urls = [message["params"]["request"]["url"] for message in self.events()
                 if message["method"] == "Network.requestWillBeSent"]
         return [url for url in urls if url.startswith(("http", "ws"))]
 
