@@ -42,7 +42,7 @@ declare -A suite_packages=(
     ['harness\.aws_']="${package_packages[*]} mmdebstrap pebble dnsmasq-base"
     ['harness\.booted']="${package_packages[*]} mmdebstrap"
     ['harness\.unattended']='pebble dnsmasq-base'
-    ['harness\.browser']='chromium chromium-driver npm'
+    ['harness\.(browser|cached_visits)']='chromium chromium-driver npm'
     ['harness\.caddy']=caddy
     ['harness\.crossed']='podman runc netavark iptables busybox-static wireguard-tools wireguard-go'
     ['harness\.container']='podman runc netavark iptables busybox-static slirp4netns uidmap'
@@ -126,6 +126,7 @@ setup_suite() {
     if grep -q 'harness\.aws_' "$@"; then fetch_aws_tools; fi
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$@"; then fetch_docker; fi
     if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
+    if grep -q nextjs_blog "$@"; then fetch_npm tests/e2e/applications/nextjs_blog build/nextjs; fi
     if grep -q KernelGuest "$@"; then fetch_kernel; fi
     if grep -q SmallServer "$@"; then fetch_server_image; fi
 }
@@ -137,7 +138,7 @@ install_missing() {
         is_installed "$package" || missing+=("$package")
     done
     [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}"
-    if [[ " $* " = *' npm '* ]]; then fetch_axe && fetch_programs; fi
+    if [[ " $* " = *' npm '* ]]; then fetch_axe && fetch_npm tests/e2e/programs build/programs; fi
 }
 
 # If this download fails, the tests that need it report that they are skipped.
@@ -216,16 +217,17 @@ fetch_server_image() {
         build/server-image trixie
 }
 
-# Downloads the real applications, such as socket.io, that programs_test.py runs behind each proxy.
-fetch_programs() {
-    local lock=tests/e2e/programs/package-lock.json folder=build/programs
-    ! cmp -s $lock $folder/node_modules/package-lock.json || return 0
-    mkdir -p $folder
-    cp tests/e2e/programs/package.json $lock $folder
-    if npm ci --silent --ignore-scripts --no-audit --no-fund --prefix $folder >/dev/null; then
-        cp $lock $folder/node_modules # This marks the installation as complete.
+# fetch_npm SOURCE FOLDER: installs the packages of SOURCE/package-lock.json into FOLDER. They are
+# real applications, such as socket.io and Next.js, that tests run behind the proxy.
+fetch_npm() {
+    local lock=$1/package-lock.json folder=$2
+    ! cmp -s "$lock" "$folder/node_modules/package-lock.json" || return 0
+    mkdir -p "$folder"
+    cp "$1/package.json" "$lock" "$folder"
+    if npm ci --silent --ignore-scripts --no-audit --no-fund --prefix "$folder" >/dev/null; then
+        cp "$lock" "$folder/node_modules" # This marks the installation as complete.
     else
-        echo "./dev: no socket.io and others from the npm registry" >&2
+        echo "./dev: the npm registry did not deliver the packages of $1" >&2
     fi
 }
 
