@@ -61,7 +61,8 @@ class Responses(CachedSiteCase):
                 self.assertEqual([name for name in second.headers if "scrimp" in name], [])
                 self.assertEqual(second.headers["x-content-type-options"], "nosniff")
         url = self.stored(HOUR, "Vary: Cookie, Accept-Language")
-        self.assertEqual([self.origin(url, {"Accept-Language": each}) for each in "aba"],
+        self.assertEqual([self.origin(url, {"Accept-Language": each})
+                          for each in ("de", "fr", "de")],
                          ["MISS", "MISS", "HIT"])
         uncached = page("Cache-Control: no-cache")
         self.assertEqual(self.get(uncached, {"If-None-Match": '"v1"'}).status, 304)
@@ -136,12 +137,18 @@ class Responses(CachedSiteCase):
 
     def test_a_request_with_an_unknown_header_neither_reads_nor_fills_the_cache(self):
         self.serve(**{"cache-lifetime": "1h"})
-        for name in ("X-Api-Key", "X-Session", "Token", "X-Requested-With"):
-            url = page(PUBLIC)
-            sources = [self.origin(url, each) for each in ({name: "a"}, {}, {name: "b"}, {})]
+        for name in ("X-Api-Key", "X-Session", "Token", "X-Requested-With", "Accept", "DNT",
+                     "Accept-Language", "Sec-Fetch-Site", "Sec-Purpose", "CF-IPCountry"):
+            url, token = page(PUBLIC), {name: "token-of-alice"}
+            sources = [self.origin(url, each) for each in (token, {}, token, {})]
             self.assertEqual(sources, ["BYPASS", "MISS", "BYPASS", "HIT"], name)
-            self.assertEqual(self.get(url, {name: "b"}).headers["x-cache-reason"], "header")
-        self.assertEqual(self.origin(url, {"User-Agent": "a", "Sec-Fetch-Dest": "document"}), "HIT")
+            self.assertEqual(self.get(url, token).headers["x-cache-reason"], "header")
+        self.assertEqual(self.origin(url, {
+            "Accept": "text/html,application/xml;q=0.9,application/signed-exchange;v=b3;q=0.7",
+            "Accept-Language": "zh-Hant-TW, es-419;q=0.8,*;q=0.5", "User-Agent": "a", "DNT": "1",
+            "Sec-CH-UA-Mobile": "?0", "Sec-Fetch-Dest": "document", "Sec-Fetch-Mode": "navigate",
+            "Sec-Fetch-Site": "cross-site", "Sec-Purpose": "prefetch;prerender", "TE": "trailers",
+            "X-Requested-With": "com.example.app", "CF-IPCountry": "T1"}), "HIT")
 
     def test_response_headers_do_not_make_a_private_page_public(self):
         self.serve(cache=True, **{"response-headers": {"Cache-Control": "public, max-age=60"}})

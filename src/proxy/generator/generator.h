@@ -280,7 +280,7 @@ struct Generator {
     bool confuses_underscores = false;
     /// The proxy enables TCP keepalive only towards the backends of WebSockets and event streams.
     bool marks_long_lived = false;
-    /// Null unless the text implements Route::cache, which also needs an `http-port`.
+    /// Null unless the text implements Route::cache.
     CacheFiles (*cache_files)(const RenderOptions&) = nullptr;
 };
 

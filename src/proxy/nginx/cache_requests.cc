@@ -75,10 +75,11 @@ map $http_referer $scrimp_referer {{
 map $http_accept_encoding $scrimp_cache_encoding {{
     "~*gzip(?! *; *q=0[.]?0*(?:[ ,]|$))" gzip;
 }}
-# Android's web views name their app in this header. Scripts ask for another response with it.
-map $http_x_requested_with $scrimp_requested_with {{
-    default $http_x_requested_with;
-    "~^[a-z]\w*(?:[.][a-zA-Z]\w*){{1,5}}$" '';
+# A known header with an unusual value may carry a token. Android's web views name their app in
+# X-Requested-With.
+map "$http_accept\n$http_accept_language\n$http_sec_fetch_dest $http_sec_fetch_mode $http_sec_fetch_site $http_sec_purpose $http_dnt$http_sec_gpc$http_sec_ch_ua_mobile $http_cf_ipcountry\n$http_x_requested_with" $scrimp_has_odd_header {{
+    default 1;
+    "~^(?:[a-z*]++/[\w*.+-]++(?: *; *(?:q|v|charset)=[\w.-]{{1,8}})*+(?: *, *|(?=\n)))*+\n(?:(?:[a-zA-Z]{{2,3}}(?:[_-]\w{{1,8}}){{0,3}}|[*])(?: *; *q=[0-9.]{{1,5}})?(?: *, *|(?=\n)))*+\n[a-z]{{0,14}} (?:navigate|(?:no-)?cors|same-origin|) (?:none|same-origin|same-site|cross-site|) (?:prefetch[a-z;-]*)? [01?]{{0,4}} (?:\w\w)?\n(?:[a-z]\w*(?:[.][a-zA-Z]\w*){{1,5}})?\z" '';
 }}
 # Some applications skip their login for local addresses, so those visitors have their own copies.
 geo $scrimp_network {{
@@ -151,7 +152,7 @@ void write_anonymity_location(Text& text, const RenderOptions& options) {
     text.line("proxy_cache off;");
     text.line("proxy_intercept_errors off;");
     text.line(fmt::format("proxy_set_header Host {};", probe_host));
-    text.line("proxy_set_header X-Requested-With $scrimp_requested_with;");
+    text.line("proxy_set_header X-Requested-With $scrimp_has_odd_header;");
     const auto remove = [&text](const auto& names) {
         for (const std::string_view name : names)
             text.line(fmt::format("proxy_set_header {} '';", name));
