@@ -6,6 +6,7 @@
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/routing/places.h"
+#include "service/routing/site_caches.h"
 #include "service/routing/site_memory.h"
 
 namespace scrimp::service {
@@ -56,6 +57,10 @@ struct Failovers::Group {
         return has(Prospect::Starting) || has(Prospect::Undecided);
     }
     [[nodiscard]] bool has_failure() const { return has(Prospect::Failed) || has(Prospect::Lost); }
+    [[nodiscard]] bool has_cache() const {
+        return std::ranges::any_of(
+            all, [](const Candidate* each) { return is_cacheable(*each->application); });
+    }
 };
 
 const Failovers::Entry* Failovers::find(const Application& application) const {
@@ -191,9 +196,11 @@ void Failovers::follow_peers(Instant now, Entry& entry, const MemberSince& membe
 bool Failovers::fails_back(Instant now, Entry& entry, const Group& primaries, const Group& standbys,
                            Duration failback_delay) {
     if (!primaries.can_serve()) {
-        // If no backend is healthy, `on-all-unhealthy` applies to the primaries.
+        // If no backend is healthy, `on-all-unhealthy` applies to the primaries. A cached site
+        // stays with its standbys, because a failing primary's responses would replace their
+        // copies.
         return !standbys.can_serve() && !standbys.is_expected() &&
-               (primaries.is_expected() || primaries.has_failure());
+               (primaries.is_expected() || (primaries.has_failure() && !primaries.has_cache()));
     }
     // A deployment of the standby is not a failure: its requests wait, like those of a primary.
     // Nor is a standby down whose first check is running, or whose announcement is on its way.

@@ -132,6 +132,7 @@ bool Registry::State::drop(const std::string& name, swim::Change change) {
     const Announcement& announcement = backend.in_force();
     const bool was_well = announcement.conditions.size() < announcement.applications.size();
     if (change == swim::Change::Failed && was_well) history.note_failed(latest, name);
+    if (change == swim::Change::Failed) caches.handle_failed(backend.shown_name);
     remember_sites(name, backend, {});
     history.note_gone(name);
     member_changes.erase(name);

@@ -129,6 +129,9 @@ class Registry {
     bool release(Instant now, std::string_view subject);
     /// See SiteCaches::seed(). Call before restore().
     void seed_caches(std::uint64_t random);
+    void set_visit_findings(Instant now, VisitFindings findings);
+    /// Empties the caches that have none of these epochs.
+    void keep_caches(Instant now, const std::set<std::uint64_t>& epochs);
     /// Makes the cached copies of `subject` (is_called()) unreachable, as far as `member` may
     /// announce its sites. An empty name is this balancer's. Returns the number of emptied routes.
     std::size_t purge(Instant now, std::string_view subject, const std::string& member);

@@ -7,6 +7,29 @@
 
 namespace scrimp::service {
 
+TargetHealth Registry::State::cache_health(const Application& application, const Endpoint& endpoint,
+                                           const Condition& announced,
+                                           const Observation& seen) const {
+    using enum TargetHealth;
+    if (is_node_stopping(announced)) return Silent;
+    // A finding counts even if the backend stays in rotation because it is the last one.
+    const Condition& condition = condition_that_counts(announced, seen);
+    if (condition.state == Availability::Draining || condition.state == Availability::Maintenance)
+        return TakenOut;
+    if (condition.state == Availability::Initial) return Unproven;
+    std::optional<VisitFinding> visit;
+    if (!visit_findings.empty()) {
+        const auto found = visit_findings.find({application.name.folded(), endpoint});
+        if (found != visit_findings.end()) visit = found->second;
+    }
+    if (condition.state == Availability::Healthy) {
+        if (visit == VisitFinding::Fails) return Failing;
+        return visit == VisitFinding::Hangs ? Silent : Healthy;
+    }
+    if (!condition.reason.starts_with(reason::timeout)) return Failing;
+    return visit == VisitFinding::Slow ? Unproven : Silent;
+}
+
 void Registry::State::settle_caches(RoutingTable& next, TableBuild& build) {
     if (!policy.has_cache || is_simulated) return next.offline.clear();
     // A balancer that has lost guards cannot know which sites are public.
@@ -51,6 +74,22 @@ bool Registry::State::stays_public(const RoutingTable& next, const Application& 
 
 void Registry::seed_caches(std::uint64_t random) {
     state_->caches.seed(random);
+}
+
+void Registry::set_visit_findings(Instant now, VisitFindings findings) {
+    advance(state_->latest, now);
+    if (findings == state_->visit_findings) return;
+    state_->visit_findings = std::move(findings);
+    state_->schedule_rebuild(now);
+}
+
+void Registry::keep_caches(Instant now, const std::set<std::uint64_t>& epochs) {
+    advance(state_->latest, now);
+    SiteCaches& caches = state_->caches;
+    const auto is_other = [&](const Application& each) {
+        return !epochs.contains(caches.records().at(each).epoch);
+    };
+    if (caches.purge(is_other) > 0) state_->rebuild();
 }
 
 std::size_t Registry::purge(Instant now, std::string_view subject, const std::string& member) {

@@ -73,6 +73,7 @@ struct Registry::State {
     SlowUpstreams slow;
     Failovers failovers;
     SiteCaches caches;
+    VisitFindings visit_findings;
     TrustedTargets targets;
     bool verifies_targets = false;
     LoginFindings logins;
@@ -145,6 +146,10 @@ struct Registry::State {
                          std::span<const SiteMemory::Announced> announced);
 
     // registry_caches.cc
+    /// `announced` is the condition before the balancer's own findings.
+    [[nodiscard]] TargetHealth cache_health(const Application& application,
+                                            const Endpoint& endpoint, const Condition& announced,
+                                            const Observation& seen) const;
     void settle_caches(RoutingTable& next, TableBuild& build);
     /// Whether all of the application's sites have lost their backends, and not to a maintenance.
     [[nodiscard]] bool is_vacant(const Application& application) const;

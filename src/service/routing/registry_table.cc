@@ -90,14 +90,6 @@ void close_conflicts(RoutingTable& table, const SiteMemory& sites) {
     }
 }
 
-TargetHealth cache_health(const Condition& announced, Availability state) {
-    using enum TargetHealth;
-    if (state == Availability::Healthy) return Healthy;
-    if (state == Availability::Initial) return Starting;
-    const bool is_planned = state == Availability::Draining || state == Availability::Maintenance;
-    return is_planned && !is_node_stopping(announced) ? TakenOut : Failing;
-}
-
 }  // namespace
 
 void Registry::State::await_end(const AdmissionDecision& gate) {
@@ -429,7 +421,8 @@ void Registry::State::collect_application(const std::string& name, const Announc
     fitness.can_hold =
         is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
     build.builder.add({routed, &member, endpoint, fitness});
-    build.targets.push_back({routed, &member, endpoint, cache_health(counts, fitness.state)});
+    build.targets.push_back(
+        {routed, &member, endpoint, cache_health(*routed, endpoint, counts, seen)});
 }
 
 bool Registry::State::keeps_as_slow(const std::string& name, const Application& application,

@@ -21,6 +21,11 @@ Application record_key(Application application) {
     return application;
 }
 
+/// Returns true if the copies could hide a new version for long after a plain restart.
+bool has_long_lifetime(const Application& application) {
+    return application.options->cache_lifetime > Duration(cache_lifetime_max);
+}
+
 const Name& name_of_target(const CacheCandidate& target) {
     return target.application->name;
 }
@@ -43,7 +48,7 @@ std::map<CachedTarget, const CacheCandidate*> targets_of(const Application& rout
 }
 
 /// Forgets all targets if one was drained or removed, so that the next healthy one begins an epoch.
-/// Ends the epoch at once if a backend has switched to another port.
+/// Ends the epoch at once if a backend has switched to another port, except during an outage.
 void notice_releases(const std::map<CachedTarget, const CacheCandidate*>& announced,
                      const SiteCaches::Present& present, CacheRecord& record) {
     bool is_outdated = false;
@@ -54,6 +59,7 @@ void notice_releases(const std::map<CachedTarget, const CacheCandidate*>& announ
         }
         if (!present.is_member(known.member)) continue;
         is_outdated = true;
+        if (record.is_down) continue;
         for (const auto& [other, target] : announced) {
             const bool has_other_port = other.port != known.port && other.port != discard_port;
             if (other.member == known.member && has_other_port && !record.targets.contains(other))
@@ -61,6 +67,16 @@ void notice_releases(const std::map<CachedTarget, const CacheCandidate*>& announ
         }
     }
     if (is_outdated) record.targets.clear();
+}
+
+/// With a long lifetime, forgets the failing targets, so that the return of one begins an epoch.
+void notice_failures(const Application& application,
+                     const std::map<CachedTarget, const CacheCandidate*>& announced,
+                     CacheRecord& record) {
+    if (!has_long_lifetime(application)) return;
+    for (const auto& [identity, target] : announced) {
+        if (target->health == TargetHealth::Failing) record.targets.erase(identity);
+    }
 }
 
 std::set<std::string> guarded_paths_of(const RoutingTable& table, const Name& name) {
@@ -122,6 +138,15 @@ bool has_caches(const RoutingTable& table) {
     return !table.offline.empty() || std::ranges::any_of(table.routes, has_cache);
 }
 
+std::set<std::uint64_t> epochs_of(const RoutingTable& table) {
+    std::set<std::uint64_t> epochs;
+    for (const auto* const routes : {&table.routes, &table.offline}) {
+        for (const Route& route : *routes) epochs.insert(route.cache.epoch);
+    }
+    epochs.erase(0);
+    return epochs;
+}
+
 RoutingTable with_offline_routes(RoutingTable table) {
     for (Route& route : std::exchange(table.offline, {})) {
         route.upstreams = {{"", *parse_ip("127.0.0.1", discard_port)}};
@@ -130,13 +155,29 @@ RoutingTable with_offline_routes(RoutingTable table) {
     return table;
 }
 
+std::uint64_t random_epoch(std::uint64_t random) {
+    // The highest bit gives all epochs the same length, and keeps them from being small numbers.
+    return random | (std::uint64_t{1} << 51U);
+}
+
 void SiteCaches::restore(CacheRecords records) {
     records_ = std::move(records);
+    // The copies of 0.5.0 are in another folder. A rollback must not make them reachable again.
+    for (auto& [application, record] : records_) {
+        if (!record.slot) record.epoch = 0;
+    }
 }
 
 void SiteCaches::seed(std::uint64_t random) {
-    // The highest bit gives all epochs the same length, and keeps them from being small numbers.
-    latest_epoch_ = random | (std::uint64_t{1} << 51U);
+    latest_epoch_ = random_epoch(random);
+}
+
+void SiteCaches::handle_failed(const std::string& member) {
+    for (auto& [application, record] : records_) {
+        if (!has_long_lifetime(application)) continue;
+        revision_ += std::erase_if(record.targets,
+                                   [&member](const auto& each) { return each.member == member; });
+    }
 }
 
 void SiteCaches::follow_route(Route& route, const RoutingTable& table,
@@ -165,9 +206,11 @@ void SiteCaches::follow_route(Route& route, const RoutingTable& table,
         if (!is_routed(*target)) continue;
         has_healthy |= target->health == TargetHealth::Healthy;
         has_new_version |= target->health == TargetHealth::Healthy && !is_known;
-        route.cache.is_failing &= target->health == TargetHealth::Failing;
+        route.cache.is_failing &=
+            target->health == TargetHealth::Failing || target->health == TargetHealth::Silent;
     }
     route.cache.is_failing &= !route.is_held;
+    record.is_down = route.cache.is_failing;
     std::set<std::string> guarded = guarded_paths_of(table, route.application.name);
     const bool has_new_guard = !std::ranges::includes(record.guarded_paths, guarded);
     // During an outage, a guarded path may be closed, which hides its guard.
@@ -176,6 +219,7 @@ void SiteCaches::follow_route(Route& route, const RoutingTable& table,
         record.epoch = ++latest_epoch_;
         record.targets = std::move(current);
     }
+    notice_failures(route.application, announced, record);
     route.cache.epoch = record.epoch;
 }
 
@@ -199,8 +243,11 @@ void SiteCaches::update(RoutingTable& table, std::vector<CacheCandidate> targets
     }
     for (auto [application, record] : records_) {
         if (!is_closed(table, application) || present.is_guarded(application)) continue;
-        notice_releases(targets_of(application, targets), present, record);
+        const auto announced = targets_of(application, targets);
+        notice_releases(announced, present, record);
+        notice_failures(application, announced, record);
         if (record.epoch == 0) continue;
+        record.is_down = true;
         if (unserved.contains(application) || present.is_away(application)) {
             table.offline.push_back({.application = application,
                                      .upstreams = {},

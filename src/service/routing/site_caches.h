@@ -4,7 +4,7 @@
 // new epoch begins when the route's options or domains change, when one of its paths gets a guard,
 // and when a healthy target may run another version: it is new, it takes over from a standby or its
 // primary, or a target was drained or removed. A crash changes nothing, so the copies outlast an
-// outage.
+// outage. If `cache-lifetime` exceeds cache_lifetime_max, a target that returns counts as new.
 //
 // Cost: none without cached routes, otherwise O(n log n) of the announced applications.
 #pragma once
@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "service/routing/routing_table.h"
+#include "service/routing/upstream_history.h"
 
 namespace scrimp::service {
 
@@ -28,6 +29,9 @@ namespace scrimp::service {
 [[nodiscard]] bool wants_cache(const Options& options);
 /// Returns true if the application asks for a cache, forwards HTTP, and has no guard.
 [[nodiscard]] bool is_cacheable(const Application& application);
+
+/// While a route is failing, a request that has a copy waits at most this long for a response.
+inline constexpr std::chrono::seconds cache_failing_timeout{2};
 
 /// A copy is fresh for at most this time, unless it is `immutable` or `cache-lifetime` is longer.
 /// A restarted application's new pages therefore appear even if nobody has noticed the restart.
@@ -40,6 +44,7 @@ inline constexpr std::uint64_t cache_free_megabytes_min = 200;
                                           std::optional<std::uint64_t> free_inodes);
 
 [[nodiscard]] bool has_caches(const RoutingTable& table);
+[[nodiscard]] std::set<std::uint64_t> epochs_of(const RoutingTable& table);
 /// Returns the table as the proxy serves it. Each offline site is a route to a port without a
 /// server.
 [[nodiscard]] RoutingTable with_offline_routes(RoutingTable table);
@@ -59,13 +64,27 @@ struct CacheRecord {
     std::optional<std::uint32_t> slot{};    ///< See RouteCache::slot. Records of 0.5.0 have none.
     std::set<CachedTarget> targets{};       ///< Those whose responses this epoch may contain.
     std::set<std::string> guarded_paths{};  ///< Of the application's other routes.
+    bool is_down = false;  ///< The route is failing or offline. This member is not stored.
     friend bool operator==(const CacheRecord&, const CacheRecord&) = default;
 };
 
 /// The key is the route's application, without anything that describes a single backend.
 using CacheRecords = std::map<Application, CacheRecord>;
 
-enum class TargetHealth : std::uint8_t { Healthy, Starting, Failing, TakenOut };
+/// Returns an epoch that no program can guess, from a random number of up to 52 bits.
+[[nodiscard]] std::uint64_t random_epoch(std::uint64_t random);
+
+enum class TargetHealth : std::uint8_t {
+    Healthy,
+    Unproven,  ///< It is starting, or it is too slow for its checks but still responds.
+    Silent,    ///< It times out, or its node is stopping. Neither shows that it has restarted.
+    Failing,
+    TakenOut,
+};
+
+/// What the balancer's own visits show about a target of a cached site (admin/reach/visit_watch.h).
+enum class VisitFinding : std::uint8_t { Slow, Hangs, Fails };
+using VisitFindings = std::map<InstanceKey, VisitFinding>;
 
 /// One application of one backend.
 struct CacheCandidate {
@@ -92,6 +111,8 @@ class SiteCaches {
     /// Sets Route::cache. `table.offline` must contain the routes whose backends are announced but
     /// unusable. It receives the routes that serve copies in their place.
     void update(RoutingTable& table, std::vector<CacheCandidate> targets, const Present& present);
+    /// The cluster has declared the member dead, so its applications may restart.
+    void handle_failed(const std::string& member);
     /// Ends the epochs of the routes that `is_meant` selects, and returns their number.
     std::size_t purge(const std::function<bool(const Application&)>& is_meant);
 

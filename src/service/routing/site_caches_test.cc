@@ -48,12 +48,30 @@ class CachedBlog : public testing::Test {
         return copies();
     }
 
+    /// Reports that the balancer's probes of b1 fail for this reason, or pass if it is empty.
+    std::string probe(std::string_view reason) {
+        OutlierFindings findings;
+        if (!reason.empty())
+            findings[first_] = {{Availability::Unavailable, std::string(reason)}, "kept"};
+        registry_->set_outliers(now_, findings);
+        return copies();
+    }
+
+    std::string visit(std::optional<VisitFinding> finding) {
+        registry_->set_visit_findings(
+            now_, finding ? VisitFindings{{first_, *finding}} : VisitFindings());
+        return copies();
+    }
+
     void SetUp() override {
         registry_->handle_clock(now_, 1'800'000'000);
         ASSERT_EQ(announce({blog()}), "new");
     }
 
     const Condition unhealthy_{Availability::Unhealthy, std::string(reason::refused)};
+    const Condition stopping_{Availability::Draining, std::string(reason::node_stopping)};
+    const Condition starting_{Availability::Initial, std::string(reason::initial)};
+    const InstanceKey first_{blog().name.folded(), *parse_ip("10.0.0.1", 8080)};
     const RoutingPolicy policy_{.holds_requests = true, .has_cache = true};
     std::unique_ptr<Registry> registry_ =
         std::make_unique<Registry>(std::vector<std::uint16_t>(), policy_);
@@ -64,10 +82,80 @@ class CachedBlog : public testing::Test {
 TEST_F(CachedBlog, keeps_its_copies_through_crashes_and_restarts_of_the_node) {
     EXPECT_EQ(announce({blog()}, unhealthy_), "kept, failing");
     EXPECT_EQ(announce({blog()}), "kept");
-    EXPECT_EQ(announce({blog()}, {Availability::Draining, std::string(reason::node_stopping)}),
-              "kept, offline");
+    EXPECT_EQ(announce({blog()}, stopping_), "kept, offline");
     EXPECT_EQ(lose(), "kept, offline");
     EXPECT_EQ(announce({blog()}), "kept");
+}
+
+TEST_F(CachedBlog, is_failing_while_probes_or_visits_fail_although_its_check_passes) {
+    EXPECT_EQ(probe(reason::timeout), "kept, failing");
+    EXPECT_EQ(visit(VisitFinding::Hangs), "kept, failing");
+    EXPECT_EQ(probe(""), "kept, failing");
+    EXPECT_EQ(visit(std::nullopt), "kept");
+    EXPECT_EQ(visit(VisitFinding::Fails), "kept, failing");
+    EXPECT_EQ(visit(std::nullopt), "kept");
+}
+
+TEST_F(CachedBlog, is_not_failing_if_it_is_only_slow) {
+    EXPECT_EQ(visit(VisitFinding::Slow), "kept");
+    EXPECT_EQ(probe(reason::timeout), "kept");
+    EXPECT_EQ(announce({blog()}, {Availability::Unhealthy, std::string(reason::timeout)}), "kept");
+    EXPECT_EQ(announce({blog()}, unhealthy_), "kept, failing");
+}
+
+TEST_F(CachedBlog, with_a_long_lifetime_gets_new_copies_when_its_application_returns) {
+    const Application lasting = blog(8080, {.cache_lifetime = std::chrono::seconds{31}});
+    ASSERT_EQ(announce({lasting}), "new");
+    EXPECT_EQ(announce({lasting}, unhealthy_), "kept, failing");
+    EXPECT_EQ(announce({lasting}), "new");
+    EXPECT_EQ(lose(), "kept, offline");
+    EXPECT_EQ(announce({lasting}, starting_), "kept");
+    EXPECT_EQ(announce({lasting}), "new");
+
+    const Application brief = blog(8080, {.cache_lifetime = cache_lifetime_max});
+    ASSERT_EQ(announce({brief}), "new");
+    EXPECT_EQ(announce({brief}, unhealthy_), "kept, failing");
+    EXPECT_EQ(announce({brief}), "kept");
+}
+
+TEST_F(CachedBlog, with_a_long_lifetime_keeps_its_copies_through_a_node_restart_or_an_overload) {
+    const Application lasting = blog(8080, {.cache_lifetime = std::chrono::hours{1}});
+    ASSERT_EQ(announce({lasting}), "new");
+    EXPECT_EQ(announce({lasting}, stopping_), "kept, offline");
+    registry_->handle_event(now_, event_of(swim::Change::Left, "b1", "10.0.0.1", {}));
+    EXPECT_EQ(copies(), "kept, offline");
+    EXPECT_EQ(announce({lasting}, starting_), "kept");
+    EXPECT_EQ(announce({lasting}), "kept");
+    EXPECT_EQ(probe(reason::timeout), "kept, failing");
+    EXPECT_EQ(probe(""), "kept");
+}
+
+TEST_F(CachedBlog, keeps_its_copies_in_an_outage_until_a_replacement_is_healthy) {
+    ASSERT_EQ(announce({blog()}, unhealthy_), "kept, failing");
+    EXPECT_EQ(announce({blog(8081)}, starting_), "kept");
+    EXPECT_EQ(announce({blog(8081)}, unhealthy_), "kept, failing");
+    EXPECT_EQ(lose(), "kept, offline");
+    EXPECT_EQ(announce({blog(8082)}, starting_, "b2"), "kept");
+    EXPECT_EQ(announce({blog(8082)}, unhealthy_, "b2"), "kept, failing");
+    EXPECT_EQ(announce({blog(8082)}, {}, "b2"), "new");
+}
+
+TEST_F(CachedBlog, stays_with_its_failing_standby_until_the_primary_is_healthy) {
+    const Application standby = blog(8080, {.standby = true, .cache = true});
+    ASSERT_EQ(announce({standby}, {}, "b2"), "kept");
+    now_ += std::chrono::minutes{10};
+    ASSERT_EQ(probe(reason::requests_fail), "new");
+    EXPECT_EQ(announce({standby}, unhealthy_, "b2"), "kept, failing");
+    EXPECT_EQ(registry_->table().routes.at(0).upstreams.at(0).member_name, "b2");
+    EXPECT_EQ(lose("b2"), "kept, offline");
+    EXPECT_EQ(probe(""), "new");
+}
+
+TEST_F(CachedBlog, loses_its_copies_unless_a_pinned_configuration_uses_them) {
+    registry_->keep_caches(now_, {epoch_});
+    EXPECT_EQ(copies(), "kept");
+    registry_->keep_caches(now_, {epoch_ - 1});
+    EXPECT_EQ(copies(), "new");
 }
 
 TEST_F(CachedBlog, keeps_its_copies_while_its_container_is_stopped) {
@@ -224,11 +312,13 @@ TEST_F(CacheSlots, a_site_keeps_its_slot_and_a_new_one_gets_the_lowest_free_one)
 }
 
 TEST_F(CacheSlots, stored_records_without_a_valid_slot_get_distinct_ones) {
-    caches_.restore({{site(0), {.epoch = 1}},
-                     {site(1), {.epoch = 2, .slot = 0}},
-                     {site(2), {.epoch = 3, .slot = 0}},
-                     {site(3), {.epoch = 4, .slot = cache_slot_max + 1}}});
+    caches_.restore({{site(0), {.epoch = 101}},
+                     {site(1), {.epoch = 102, .slot = 0}},
+                     {site(2), {.epoch = 103, .slot = 0}},
+                     {site(3), {.epoch = 104, .slot = cache_slot_max + 1}}});
     EXPECT_EQ(slots({0, 1, 2}, {3}), (Slots{1, 0, 2, 3}));
+    EXPECT_EQ(caches_.records().at(site(1)).epoch, 102U);
+    EXPECT_NE(caches_.records().at(site(0)).epoch, 101U) << "0.5.0 has stored its copies";
 }
 
 TEST(CacheSpace, needs_100_megabytes_and_1000_inodes_if_those_are_counted) {
