@@ -13,6 +13,7 @@ namespace scrimp::admin {
 namespace {
 
 using service::Availability;
+using service::VisitFinding;
 
 constexpr int visit_burst = 20;
 /// Hung applications hold their visits for a minute, so many can be open at once.
@@ -29,6 +30,12 @@ constexpr double remembered_responses = 8;
 constexpr double suspicious_responses = 3;
 /// A new client error is intended if visitors get so many pages in spite of it.
 constexpr std::uint64_t accepting_pages = 5;
+/// A visit is overdue after this time plus a multiple of the time that the previous one took.
+constexpr Duration overdue_margin = std::chrono::seconds{5};
+constexpr int overdue_factor = 3;
+/// A cached site is visited more often while it has visitors, who wait until a hang is found.
+constexpr Duration cached_visit_interval = std::chrono::seconds{15};
+constexpr Duration recent_visitor = std::chrono::minutes{5};
 
 service::InstanceKey instance_of(const service::UpstreamStatus& status) {
     return {status.application->name.folded(), status.endpoint};
@@ -39,10 +46,14 @@ bool is_visitable(const service::UpstreamStatus& status) {
            status.condition.state != Availability::Initial;
 }
 
+/// Returns true if the backend's health checks or the balancer's probes time out.
+bool keeps_timing_out(const service::Condition& condition) {
+    return condition.reason.starts_with(service::reason::timeout);
+}
+
 /// In a rush, checks time out while visitors are served. Any other change may be a crash.
 bool keeps_visitors(const service::Condition& condition) {
-    return condition.state == Availability::Unhealthy &&
-           condition.reason.starts_with(service::reason::timeout);
+    return condition.state == Availability::Unhealthy && keeps_timing_out(condition);
 }
 
 /// `before` is the site's last good status, and `before_on_port` that of the same port. Another
@@ -99,11 +110,17 @@ bool VisitWatch::was_alerted(const service::Application& application) const {
 void VisitWatch::set_upstreams(Instant now, std::span<const service::UpstreamStatus> statuses) {
     // An application has one status for each of its paths. One that is in rotation decides.
     std::map<service::InstanceKey, const service::UpstreamStatus*> current;
+    std::set<service::InstanceKey> cached;
     for (const service::UpstreamStatus& each : statuses) {
         if (!has_requests(each.shown())) continue;
         const service::UpstreamStatus*& chosen = current[instance_of(each)];
         if (chosen == nullptr || !is_visitable(*chosen)) chosen = &each;
+        if (is_visitable(each) && service::is_cacheable(each.shown()))
+            cached.insert(instance_of(each));
     }
+    const auto is_uncached = [&cached](const auto& each) { return !cached.contains(each.first); };
+    if (std::erase_if(findings_, is_uncached) > 0) change_at_ = now;
+    for (auto& [instance, subject] : subjects_) subject.has_cache = false;
     std::erase_if(subjects_, [&](const auto& each) {
         if (current.contains(each.first) || each.second.is_running) return false;
         for (Queue& queue : queues_) queue.due.erase({each.second.due, each.first});
@@ -115,8 +132,11 @@ void VisitWatch::set_upstreams(Instant now, std::span<const service::UpstreamSta
         Subject& subject = subjects_[instance];
         subject.application = status->application->name.text();
         subject.member_name = status->member_name;
+        subject.has_cache = cached.contains(instance);
         const bool has_changed = subject.condition != status->condition;
         if (has_changed) handle_condition(subject, status->condition);
+        if (subject.is_overdue && keeps_timing_out(subject.condition))
+            set_finding(now, instance, VisitFinding::Hangs);
         if (std::exchange(subject.is_wanted, is_visitable(*status)) != subject.is_wanted ||
             has_changed) {
             schedule(instance, subject, now, are_few_new || was_alerted(status->shown()));
@@ -153,8 +173,49 @@ std::optional<DueVisit> VisitWatch::next_visit(Instant now) {
     Subject& subject = subjects_.at(instance);
     subject.due = never;
     subject.is_running = true;
+    subject.began_at = now;
+    if (subject.has_cache && subject.usual_time)
+        overdue_at_[instance] = now + overdue_margin + (overdue_factor * *subject.usual_time);
     ++running_;
     return DueVisit{std::move(instance), subject.member_name};
+}
+
+void VisitWatch::set_finding(Instant now, const service::InstanceKey& instance,
+                             std::optional<VisitFinding> finding) {
+    if (!subjects_.at(instance).has_cache) return;
+    const auto known = findings_.find(instance);
+    if (known == findings_.end() ? !finding : finding == known->second) return;
+    findings_.erase(instance);
+    if (finding) findings_.emplace(instance, *finding);
+    change_at_ = now;
+}
+
+std::vector<LateVisit> VisitWatch::take_late_visits(Instant now) {
+    std::erase_if(overdue_at_, [&](const auto& each) {
+        const auto& [instance, at] = each;
+        if (now < at) return false;
+        Subject& subject = subjects_.at(instance);
+        subject.is_overdue = true;
+        if (keeps_timing_out(subject.condition)) set_finding(now, instance, VisitFinding::Hangs);
+        late_.push_back({instance, {.unanswered = 1}});
+        return true;
+    });
+    return std::exchange(late_, {});
+}
+
+/// Only a visit ends a finding, because a hung application may still serve its static files.
+void VisitWatch::time_visit(Instant now, const service::InstanceKey& instance, Subject& subject,
+                            const VisitResult& result) {
+    overdue_at_.erase(instance);
+    const bool was_overdue = std::exchange(subject.is_overdue, false);
+    if (result.kind == VisitResult::Kind::Declined) return set_finding(now, instance, std::nullopt);
+    if (result.status == 0 || result.status >= 500) return;
+    subject.usual_time = now - subject.began_at;
+    const bool is_slow = subject.usual_time >= service::cache_failing_timeout;
+    set_finding(now, instance, is_slow ? std::optional(VisitFinding::Slow) : std::nullopt);
+    if (!was_overdue) return;
+    late_.push_back({instance, {.answered = 1}});
+    change_at_ = now;
 }
 
 /// Also records a result that is not a failure in the baseline.
@@ -203,6 +264,7 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
     Subject& subject = subjects_.at(instance);
     --running_;
     subject.is_running = false;
+    time_visit(now, instance, subject, result);
     if (std::exchange(subject.is_outdated, false)) return schedule(instance, subject, now, true);
     subject.visited_at = now;
     const bool is_known = result.kind != VisitResult::Kind::Unknown;
@@ -212,7 +274,13 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
                               : failure_of(now, instance, subject, result);
         if (subject.failures == 0) subject.pages_since_failure = 0;
         subject.failures = problem ? std::min(subject.failures + 1, visit_failures_min) : 0;
+        if (problem.is(problems::app_timeout)) set_finding(now, instance, VisitFinding::Hangs);
         if (subject.failures < visit_failures_min) problem = {};
+        if (problem.is(problems::app_errors)) {
+            // An application whose other pages work is not down.
+            const bool is_down = subject.pages_since_failure < accepting_pages;
+            set_finding(now, instance, is_down ? std::optional(VisitFinding::Fails) : std::nullopt);
+        }
         if (problem != *subject.problem) change_at_ = now;
         subject.problem = service::Shared(std::move(problem));
     }
@@ -222,8 +290,10 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
     const bool is_retry = is_known ? subject.failures == 1 : subject.misses < visit_misses_max;
     const bool is_urgent =
         is_retry || subject.failures > 0 || is_failing_state(subject.condition.state);
+    const bool is_in_use = subject.has_cache && now < subject.visitor_page_at + recent_visitor;
     const Duration pause = is_retry    ? visit_retry_pause
                            : is_urgent ? urgent_visit_interval
+                           : is_in_use ? cached_visit_interval
                                        : visit_interval;
     schedule(instance, subject, now + pause, is_urgent);
 }
@@ -244,8 +314,10 @@ bool VisitWatch::take_change(Instant now) {
 }
 
 Instant VisitWatch::next_deadline() const {
-    if (running_ == running_visits_max) return change_at_;
-    return std::min({change_at_, queues_[0].next_at(), queues_[1].next_at()});
+    Instant next = change_at_;
+    for (const auto& [instance, at] : overdue_at_) next = std::min(next, at);
+    if (running_ == running_visits_max) return next;
+    return std::min({next, queues_[0].next_at(), queues_[1].next_at()});
 }
 
 VisitorEvidence VisitWatch::evidence(Instant now, const service::UpstreamStatus& status) const {

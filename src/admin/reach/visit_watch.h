@@ -3,6 +3,9 @@
 // A backend is visited when it enters the rotation, then every minute, and sooner if its health
 // check or its visitors fail. A status is a failure only if the site has responded better before
 // (baseline.h), so an API with 404 at "/" raises no alarm.
+//
+// For a cached site, the visits also tell a slow backend from one that hangs or fails. A visit that
+// takes far longer than the previous one is reported at once, so that a probe can confirm the hang.
 #pragma once
 
 #include <array>
@@ -12,12 +15,14 @@
 #include <set>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "admin/judgement/facts.h"
 #include "admin/judgement/notifier.h"
 #include "admin/reach/baseline.h"
 #include "admin/reach/site_visit.h"
 #include "service/routing/outliers.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::admin {
 
@@ -28,6 +33,12 @@ inline constexpr Duration urgent_visit_interval = std::chrono::seconds{10};
 struct DueVisit {
     service::InstanceKey instance;
     std::string member_name;
+};
+
+/// A visit to a cached site that is overdue, or that has received its response after all.
+struct LateVisit {
+    service::InstanceKey instance;
+    service::RequestOutcomes outcome;
 };
 
 class VisitWatch {
@@ -44,13 +55,17 @@ class VisitWatch {
     [[nodiscard]] std::optional<DueVisit> next_visit(Instant now);
     void handle_result(Instant now, const service::InstanceKey& instance,
                        const VisitResult& result);
-    /// Returns when to call next_visit() and take_change() again.
+    /// Pass each to Outliers::handle_requests().
+    [[nodiscard]] std::vector<LateVisit> take_late_visits(Instant now);
+    /// Returns when to call next_visit(), take_late_visits() and take_change() again.
     [[nodiscard]] Instant next_deadline() const;
-    /// Returns true if the evidence about a failing backend may have changed since the last call.
+    /// Returns true if the evidence about a failing backend, or findings(), may have changed since
+    /// the last call.
     [[nodiscard]] bool take_change(Instant now);
 
     [[nodiscard]] VisitorEvidence evidence(Instant now,
                                            const service::UpstreamStatus& status) const;
+    [[nodiscard]] const service::VisitFindings& findings() const { return findings_; }
 
   private:
     struct Subject {
@@ -60,7 +75,11 @@ class VisitWatch {
         bool is_wanted = false;
         bool is_running = false;
         bool is_outdated = false;  ///< The condition has changed during the running visit.
+        bool has_cache = false;
+        bool is_overdue = false;  ///< The running visit.
         Instant due = never;
+        Instant began_at{};
+        std::optional<Duration> usual_time{};  ///< Of the latest visit without a server error.
         Instant visited_at = Instant::min();
         Instant visit_page_at = Instant::min();
         Instant visitor_page_at = Instant::min();
@@ -85,6 +104,10 @@ class VisitWatch {
     static void handle_condition(Subject& subject, const service::Condition& condition);
     [[nodiscard]] Problem failure_of(Instant now, const service::InstanceKey& instance,
                                      const Subject& subject, const VisitResult& result);
+    void set_finding(Instant now, const service::InstanceKey& instance,
+                     std::optional<service::VisitFinding> finding);
+    void time_visit(Instant now, const service::InstanceKey& instance, Subject& subject,
+                    const VisitResult& result);
     void watch_evidence(Instant now, const Subject& subject);
 
     [[nodiscard]] bool was_alerted(const service::Application& application) const;
@@ -95,6 +118,9 @@ class VisitWatch {
     /// The routine and the urgent visits. The pauses limit the CPU time with many sites.
     std::array<Queue, 2> queues_{Queue{std::chrono::seconds{3}},
                                  Queue{std::chrono::milliseconds{200}}};
+    service::VisitFindings findings_;
+    std::map<service::InstanceKey, Instant> overdue_at_;  ///< Of running visits.
+    std::vector<LateVisit> late_;
     std::size_t running_ = 0;
     Instant change_at_ = never;
     Instant changes_until_ = Instant::min();

@@ -41,6 +41,101 @@ struct WatchedBackend {
     VisitWatch watch{baseline};
 };
 
+struct CachedBackend : testing::Test, WatchedBackend {
+    using Finding = std::optional<service::VisitFinding>;
+
+    CachedBackend() {
+        application.options = service::SharedOptions(service::Options{.cache = true});
+        watch.set_upstreams(now, {&status, 1});
+    }
+    void begin_visit() {
+        while (!watch.next_visit(now)) now += 1s;
+    }
+    void end_visit(int result, VisitResult::Kind kind = VisitResult::Kind::Response) {
+        watch.handle_result(now, instance, {kind, result, "https://shop.example/"});
+    }
+    /// Returns what is reported to the outlier detection within `time`.
+    std::string reports_within(Duration time) {
+        now += time;
+        std::string words;
+        for (const LateVisit& each : watch.take_late_visits(now))
+            words += each.outcome.answered > 0 ? "answered" : "unanswered";
+        return words;
+    }
+    void set_condition(service::Availability state, std::string_view reason = "") {
+        status.condition = {state, std::string(reason)};
+        watch.set_upstreams(now, {&status, 1});
+    }
+    [[nodiscard]] Finding finding() const {
+        return watch.findings().empty() ? Finding() : watch.findings().at(instance);
+    }
+
+    const service::InstanceKey instance{"shop", status.endpoint};
+};
+
+TEST_F(CachedBackend, hangs_from_a_confirmed_late_visit_until_a_visit_gets_a_response) {
+    visit_for(1s, 200);
+    begin_visit();
+    EXPECT_EQ(watch.next_deadline(), now + 5s);
+    EXPECT_EQ(reports_within(5s), "unanswered");
+    EXPECT_EQ(finding(), std::nullopt);
+    set_condition(service::Availability::Unavailable, service::reason::timeout);
+    EXPECT_EQ(finding(), service::VisitFinding::Hangs);
+    EXPECT_TRUE(watch.take_change(now));
+    serve(20, 20);
+    set_condition(service::Availability::Healthy);
+    EXPECT_EQ(finding(), service::VisitFinding::Hangs) << "only its static files work";
+    end_visit(200);
+    EXPECT_EQ(reports_within(0s), "answered");
+    EXPECT_EQ(finding(), service::VisitFinding::Slow);
+    visit_for(1s, 200);
+    EXPECT_EQ(finding(), std::nullopt);
+}
+
+TEST_F(CachedBackend, hangs_if_a_visit_times_out_and_starts_afresh_with_a_deployment) {
+    visit_for(1s, 200);
+    begin_visit();
+    end_visit(0, VisitResult::Kind::Timeout);
+    EXPECT_EQ(finding(), service::VisitFinding::Hangs);
+    set_condition(service::Availability::Draining);
+    EXPECT_EQ(finding(), std::nullopt);
+}
+
+TEST_F(CachedBackend, is_visited_more_often_only_while_it_has_visitors) {
+    EXPECT_EQ(visit_for(10min, 200), 10);
+    serve(1, 1);
+    EXPECT_EQ(visit_for(5min, 200), 20);
+    EXPECT_EQ(visit_for(10min, 200), 10);
+}
+
+TEST_F(CachedBackend, is_only_slow_if_each_visit_takes_long) {
+    for (int round = 0; round < 3; ++round) {
+        begin_visit();
+        EXPECT_EQ(reports_within(20s), "");
+        end_visit(200);
+        set_condition(service::Availability::Unavailable, service::reason::timeout);
+        EXPECT_EQ(finding(), service::VisitFinding::Slow);
+    }
+}
+
+TEST_F(CachedBackend, fails_with_server_errors_unless_its_other_pages_work) {
+    visit_for(1s, 200);
+    visit_for(2min, 500);
+    EXPECT_EQ(finding(), service::VisitFinding::Fails);
+    serve(5, 5);
+    visit_for(1min, 500);
+    EXPECT_EQ(finding(), std::nullopt);
+}
+
+TEST(VisitWatch, has_no_findings_and_no_late_visits_without_a_cache) {
+    WatchedBackend backend;
+    backend.visit_for(1s, 200);
+    backend.visit_for(2min, 0, VisitResult::Kind::Timeout);
+    ASSERT_TRUE(backend.watch.next_visit(backend.now + 1min));
+    EXPECT_TRUE(backend.watch.take_late_visits(backend.now + 1h).empty());
+    EXPECT_TRUE(backend.watch.findings().empty());
+}
+
 TEST(VisitWatch, reports_only_a_status_that_is_worse_than_before) {
     for (const auto& [before, after, is_failure] :
          {std::tuple(200, 500, true), std::tuple(200, 400, true), std::tuple(200, 404, true),

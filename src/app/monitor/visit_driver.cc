@@ -53,7 +53,14 @@ void VisitDriver::arm_timer() {
 void VisitDriver::run_due(Instant now) {
     armed_at_ = never;
     while (const auto due = watch_.next_visit(now)) ask_backend(*due);
-    if (watch_.take_change(now)) parts_.evidence_changed();
+    for (const admin::LateVisit& each : watch_.take_late_visits(now))
+        parts_.routes.outliers().handle_requests(each.instance, each.outcome);
+    if (watch_.take_change(now)) {
+        parts_.routes.change([this](service::Registry* registry) {
+            registry->set_visit_findings(runtime::now(), watch_.findings());
+        });
+        parts_.evidence_changed();
+    }
     arm_timer();
 }
 
