@@ -20,6 +20,7 @@
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/nginx.h"
+#include "proxy/nginx/stored_epochs.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/verify.h"
@@ -173,6 +174,10 @@ std::string without_secrets(std::string_view text) {
 
 std::string missing_input_note(std::string_view text) {
     return without_input_note(text).size() == text.size() ? nginx_input_note(text) : "";
+}
+
+std::set<std::uint64_t> cache_epochs_in(std::string_view text) {
+    return nginx_cache_epochs(text);
 }
 
 Result<Rendered> render_dummy(const service::RoutingTable&, const RenderOptions&) {

@@ -1,6 +1,8 @@
 // The table of engines: all kinds of proxy that a balancer can configure.
 #pragma once
 
+#include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,6 +34,9 @@ extern const std::string_view usual_proxy;
 /// or does not tell its input. It is in no generator's row, so the activation helper does not link
 /// it.
 [[nodiscard]] std::string missing_input_note(std::string_view text);
+
+/// Returns the values of service::RouteCache::epoch in a text of any generator and version.
+[[nodiscard]] std::set<std::uint64_t> cache_epochs_in(std::string_view text);
 
 // The generator `dummy` writes no configuration, to try out a cluster without a proxy. It is the
 // default, so that a configuration without `generator` affects no other program.

@@ -1,9 +1,12 @@
 #include "app/balancer/generations.h"
 
+#include <cstdint>
+#include <set>
 #include <utility>
 
 #include "plan/sites/rollback_review.h"
 #include "problems/node_kinds.h"
+#include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
 #include "service/routing/guards.h"
@@ -20,6 +23,20 @@ Problem lost_pin_problem() {
             "unpin` to accept the current one."};
 }
 
+std::set<std::uint64_t> current_epochs(const service::Registry& registry) {
+    std::set<std::uint64_t> epochs;
+    for (const auto& [site, record] : registry.memory().caches) epochs.insert(record.epoch);
+    return epochs;
+}
+
+/// Empties the caches that the pinned text does not use. They miss the pages that are deleted while
+/// it is served, and would bring those back afterwards.
+void empty_other_caches(RegistryDriver& routes, const std::string& pinned_text) {
+    const std::set<std::uint64_t> used = proxy::cache_epochs_in(pinned_text);
+    routes.change(
+        [&used](service::Registry* registry) { registry->keep_caches(runtime::now(), used); });
+}
+
 }  // namespace
 
 Generations::Generations(ConfigHistory& history, RegistryDriver& routes, ProxyDriver& proxy,
@@ -31,9 +48,11 @@ Generations::Generations(ConfigHistory& history, RegistryDriver& routes, ProxyDr
       switch_(std::move(perform_switch)),
       restorer_(proxy.generator(), history,
                 {.options = [this]() -> const proxy::RenderOptions& { return proxy_.options(); },
+                 .cache_epochs = [&routes] { return current_epochs(routes.registry()); },
                  .activate =
                      [this](const std::string& name, const std::string& text) {
                          switch_([&] { proxy_.pin(name, text); });
+                         empty_other_caches(routes_, text);
                      }}) {}
 
 void Generations::begin() {
@@ -41,14 +60,20 @@ void Generations::begin() {
         return runtime::log_error(as_sentence(history_.lost_pin()) + " " + lost_pin_problem().fix);
     const std::string name = history_.pinned();
     if (name.empty()) return;
-    const auto text = history_.text_of(*history_.find(name));
+    const Generation generation = *history_.find(name);
+    const auto text = history_.text_of(generation);
     if (!text)
         return runtime::log_warning("cannot read the pinned generation: " + text.error().message);
     runtime::log_warning(
         "generation " + name +
         " is pinned: changes are not applied until you run 'scrimplb config unpin'");
-    proxy_.pin(name, *text);
-    restorer_.renew(*history_.find(name));
+    const auto guards = history_.guards_of(generation);
+    if (!guards) {
+        runtime::log_warning("cannot read the pinned generation: " + guards.error().message);
+        return proxy_.pin(name, *text);
+    }
+    const proxy::Rendered served = restorer_.resume(generation, {*text, *guards});
+    proxy_.pin(served.generation, served.text);
 }
 
 void Generations::pin(std::string_view name, bool drop_guards, Pinned pinned, Reviewed reviewed) {

@@ -60,6 +60,20 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     return *std::move(rendered);
 }
 
+Rendered with_cache_epochs(const Generator& generator, std::string stored,
+                           const std::map<std::uint64_t, std::uint64_t>& epochs) {
+    // An epoch has 16 random digits, so no other part of the text contains it.
+    for (const auto& [before, after] : epochs)
+        replace_all(stored, std::to_string(before), std::to_string(after));
+    const std::string old_name = generator.generation_in(stored);
+    if (old_name.empty()) return {.text = stored, .generation = generation_of(stored)};
+    std::string unnamed(without_input_note(stored));
+    replace_all(unnamed, old_name, zero_generation);
+    std::string name = generation_of(unnamed);
+    replace_all(stored, old_name, name);
+    return {.text = std::move(stored), .generation = std::move(name)};
+}
+
 bool is_intact(std::string_view stored, std::string_view generation) {
     std::string configuration(without_input_note(stored));
     const std::string_view note = stored.substr(configuration.size());

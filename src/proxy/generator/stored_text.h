@@ -5,7 +5,10 @@
 // routing table with all access rules, so that table is rendered again.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "proxy/generator/generator.h"
@@ -22,6 +25,11 @@ namespace scrimp::proxy {
                                                                  std::string_view stored,
                                                                  const RenderOptions& present,
                                                                  std::string_view guard_record);
+
+/// Returns `stored` and its input note with each key of `epochs` replaced by its value, as a
+/// generation with its own name. Everything else stays as it is, so no input note is needed.
+[[nodiscard]] Rendered with_cache_epochs(const Generator& generator, std::string stored,
+                                         const std::map<std::uint64_t, std::uint64_t>& epochs);
 
 /// Returns true if `stored` is the unedited configuration of that generation, and its input note,
 /// if it has one, contains the whole routing table.

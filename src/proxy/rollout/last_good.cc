@@ -4,13 +4,29 @@
 // That file can be out of date: the target may have been replaced by hand, without a reload
 // command, or by another generator. So a last good text found at the start counts only if the proxy
 // serves it. Otherwise the target replaces it.
+#include <algorithm>
+
 #include "proxy/rollout/phase.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::proxy::rollout {
 namespace {
 
 CopyFile save_target(const Context& context) {
     return {context.config.target_path, context.files.last_good_path};
+}
+
+/// Returns true if the text before the attempt may have a cache that the attempt has emptied.
+bool may_have_emptied_cache(const Context& context) {
+    const Source& before = context.served.source;
+    const Source& after = context.attempt->source;
+    const auto has_caches = [](const Source& source) {
+        return source.table && service::has_caches(*source.table);
+    };
+    if (!before.table || !after.table || context.served.is_pin)
+        return has_caches(before) || has_caches(after);
+    return !std::ranges::includes(service::epochs_of(*after.table),
+                                  service::epochs_of(*before.table));
 }
 
 class Adopting final : public PhaseMachine {
@@ -49,6 +65,7 @@ class Saving final : public PhaseMachine {
     }
     Next handle_done(Instant /*now*/, const Outcome& outcome) override {
         if (!outcome) {  // The previous last good text is still there.
+            if (may_have_emptied_cache(context_)) context_.files.last_good.reset();
             return Ended{verdict_, "cannot save it as the last good configuration: " +
                                        outcome.error().message};
         }

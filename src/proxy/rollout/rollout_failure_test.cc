@@ -416,6 +416,26 @@ TEST(Rollout, says_that_a_good_text_could_not_be_kept_and_goes_back_to_the_one_b
     EXPECT_EQ(stage.target_text(), text_of({"a"}));
 }
 
+TEST(Rollout, does_not_go_back_to_a_text_whose_cache_was_emptied) {
+    const auto cached = [](std::uint64_t revision, std::string_view name) {
+        service::RoutingTable made = table(revision, {name});
+        made.routes[0].cache.epoch = revision;
+        return made;
+    };
+    Stage stage;
+    stage.settle_on(cached(1, "a"));
+    stage.give(cached(2, "b"));
+    stage.run_for(Duration::zero(), 5);  // Up to the confirmation.
+    stage.world.disk_full = true;
+    stage.perform(*stage.next_action);
+    stage.run_for(Duration::zero());
+    ASSERT_EQ(stage.verdicts(), Verdicts{Verdict::Activated});
+    stage.world.disk_full = false;
+    stage.give(cached(3, "stuck"));
+    stage.run_for(seconds{11});
+    EXPECT_EQ(stage.world.loaded, text_of({"b"}));
+}
+
 TEST(Rollout, has_nothing_to_restore_when_the_first_text_of_all_is_not_taken) {
     Stage stage;
     stage.world.loaded = text_of({"elsewhere"});
