@@ -16,6 +16,7 @@
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/loopback.h"
 #include "service/routing/places.h"
+#include "service/routing/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -104,7 +105,7 @@ std::string_view without_origin_name(std::string_view host) {
 }
 
 service::Options impatient_options(service::Options options) {
-    options.connect_timeout = options.read_timeout = std::chrono::seconds{2};
+    options.connect_timeout = options.read_timeout = service::cache_failing_timeout;
     return options;
 }
 
