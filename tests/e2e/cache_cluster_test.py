@@ -1,14 +1,16 @@
-"""The cache with a second balancer, with a standby, and after a restore of the state."""
+"""The cache with a second balancer, with a standby, a rollback, and after restarts or a restore."""
 
 import pathlib
 import shutil
+import threading
 import time
 import unittest
 
 from harness.case import WEB
 from harness.fleet import FAILED, PATIENCE, FleetCase, site
 from harness.node import scrimplb
-from harness.wait import wait_until
+from harness.proxy import read
+from harness.wait import join, wait_until
 
 
 def source_of(balancer):
@@ -85,6 +87,40 @@ class CachedCluster(FleetCase):
             self.assertEqual(balancer.get(path="/page").backend, serving.name)
             self.assertEqual(source_of(balancer), "HIT")
 
+    def test_a_rollback_does_not_bring_back_purged_copies(self):
+        balancer = self.balancer()
+        backend = self.serve(balancer)
+        generation = balancer.status()["rollout"]["generation"]
+        balancer.must("config", "rollback", generation)
+        self.assertEqual(source_of(balancer), "HIT")
+        self.assertIn("scrimplb config unpin", backend.must("purge", WEB, status=FAILED))
+        balancer.must("config", "unpin")
+        backend.must("purge", WEB)
+        self.assertEqual([source_of(balancer), source_of(balancer)], ["MISS", "HIT"])
+        for words in (("rollback", generation), ("unpin",)):
+            balancer.must("config", *words)
+            self.assertEqual([source_of(balancer), source_of(balancer)], ["MISS", "HIT"], words)
+
+    def test_a_long_lifetime_ends_with_a_restart_of_the_application_but_not_of_a_node(self):
+        balancer = self.balancer()
+        backend = self.serve(balancer)
+
+        def wait_state(state):
+            wait_until(lambda: balancer.upstreams().get("b1", {}).get("state") == state, PATIENCE,
+                       f"b1 is {state}")
+
+        backend.node.stop(PATIENCE)
+        wait_state(None)
+        backend.start()
+        wait_state("healthy")
+        backend.must("reload")
+        self.assertEqual(source_of(balancer), "HIT")
+        backend.server.stop()
+        wait_state("unhealthy")
+        self.assertEqual(source_of(balancer), "HIT")
+        backend.start_server()
+        wait_until(lambda: source_of(balancer) == "MISS", PATIENCE, "the cache is emptied")
+
     def test_a_restored_state_does_not_bring_back_purged_copies(self):
         balancer = self.balancer()
         backend = self.serve(balancer)
@@ -102,6 +138,33 @@ class CachedCluster(FleetCase):
             self.assertEqual(source_of(balancer), "MISS" if is_restored else "HIT")
             backend.must("purge", WEB)
             balancer.stop()
+
+
+class HungApplication(FleetCase):
+    def test_visitors_get_copies_until_it_recovers(self):
+        balancer = self.balancer()
+        application = site(cache_lifetime="1s")
+        del application["health-check"]
+        backend = self.backend("b1", application)
+        balancer.wait_answered_by(backend)
+        self.assertEqual(source_of(balancer), "MISS")
+
+        def is_failing():
+            """Only a failing site has an origin with short timeouts."""
+            return "x.*;" in read(balancer.proxy.target)
+
+        backend.server.is_frozen = True
+        # If the balancer has not visited the site yet, only a visitor's timeout shows the hang.
+        visitor = threading.Timer(2, balancer.get, kwargs={"path": "/", "seconds": 4 * PATIENCE})
+        visitor.start()
+        wait_until(is_failing, 4 * PATIENCE, "the site is failing", every=0.2)
+        wait_until(lambda: balancer.status()["rollout"]["phase"] == "idle", PATIENCE, "no rollout")
+        balancer.wait_for_old_workers()
+        self.assertEqual(source_of(balancer), "STALE")
+        backend.server.thaw()
+        join(visitor)
+        wait_until(lambda: not is_failing(), PATIENCE, "the site has recovered")
+        self.assertEqual(source_of(balancer), "EXPIRED")
 
 
 if __name__ == "__main__":
