@@ -2,7 +2,6 @@
 
 import pathlib
 import shutil
-import threading
 import time
 import unittest
 
@@ -10,7 +9,7 @@ from harness.case import WEB
 from harness.fleet import FAILED, PATIENCE, FleetCase, site
 from harness.node import scrimplb
 from harness.proxy import read
-from harness.wait import join, wait_until
+from harness.wait import wait_until
 
 
 def source_of(balancer):
@@ -153,16 +152,13 @@ class HungApplication(FleetCase):
             """Only a failing site has an origin with short timeouts."""
             return "x.*;" in read(balancer.proxy.target)
 
+        wait_until(lambda: backend.server.visits, 2 * PATIENCE, "the balancer has visited the site")
         backend.server.is_frozen = True
-        # If the balancer has not visited the site yet, only a visitor's timeout shows the hang.
-        visitor = threading.Timer(2, balancer.get, kwargs={"path": "/", "seconds": 4 * PATIENCE})
-        visitor.start()
         wait_until(is_failing, 4 * PATIENCE, "the site is failing", every=0.2)
         wait_until(lambda: balancer.status()["rollout"]["phase"] == "idle", PATIENCE, "no rollout")
         balancer.wait_for_old_workers()
         self.assertEqual(source_of(balancer), "STALE")
         backend.server.thaw()
-        join(visitor)
         wait_until(lambda: not is_failing(), PATIENCE, "the site has recovered")
         self.assertEqual(source_of(balancer), "EXPIRED")
 

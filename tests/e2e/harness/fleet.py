@@ -71,6 +71,8 @@ class Server:
         self.thawed = threading.Event()
         self.requests: list[tuple[str, str]] = []
         """Path and User-Agent, except of the balancer's own visits."""
+        self.visits = 0
+        """The balancer's own visits that have received a response."""
         self.connections: set[socket.socket] = set()
         self._listener: _Listener | None = None
 
@@ -148,6 +150,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("X-Backend", owner.name)
         self.send_header("Content-Length", "0")
         self.end_headers()
+        owner.visits += agent == "scrimplb-visit"
 
     do_GET = do_POST = do_MOVE = _answer
 
