@@ -8,7 +8,7 @@
 #include "proxy/caddy/logs.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/haproxy/logs.h"
-#include "proxy/nginx/logs.h"
+#include "proxy/nginx/traffic_reader.h"
 
 namespace {
 
