@@ -39,6 +39,9 @@ class Shares(CachedSiteCase):
             site = application(name, port, self.blog.port, [f"{name}.scrimp.test"])
             self.site_file.with_name(f"{name}.json").write_text(json.dumps({**site, "cache": True}))
         self.run_on(self.backend, "reload")
+        self.cluster.wait_quiet()
+        text = pathlib.Path(self.cluster.nginx.target).read_text()
+        self.assertEqual(len(re.findall(r"listen 127[.]85[.]", text)), 3, "one origin serves all")
         url = page(SECOND)
         self.assertEqual(self.cluster.get(MANUAL, url).headers["x-cache-status"], "MISS")
 
@@ -56,8 +59,6 @@ class Shares(CachedSiteCase):
         self.assertLess(len(list(self.cache_folder().glob("*/?/*"))), 4500)
         self.blog.stop()
         self.assertEqual(self.cluster.get(MANUAL, url).body, "v1 for anybody")
-        text = pathlib.Path(self.cluster.nginx.target).read_text()
-        self.assertEqual(len(re.findall(r"listen 127[.]85[.]", text)), 3, "one origin serves all")
 
     def test_an_endless_response_does_not_fill_the_disk(self):
         self.serve(cache=True)
@@ -71,7 +72,8 @@ class Shares(CachedSiteCase):
             response.begin()
             self.assertEqual(len(response.read(50_000_000)), 50_000_000)
             self.assertEqual(megabytes(), 0)
-        self.send(page(HOUR, **endless)).close()
+        with self.send(page(HOUR, **endless)) as connection:
+            self.assertIn(b" 200 ", connection.recv(100))
         wait_until(lambda: megabytes() >= 31, 60, "the page is being stored")
         self.cluster.wait_quiet()
         self.assertLessEqual(megabytes(), 32)
