@@ -27,7 +27,8 @@ from harness.process import Process, run, tidy_up_on_exit  # type: ignore  # noq
 from harness.wait import wait_until  # type: ignore  # noqa: E402
 
 HOST = "blog.scrimp.test"
-SECONDS, CONNECTIONS, LIFETIME_SECONDS, OUTAGE_VISITORS = 10, 64, 5, 100
+SECONDS, CONNECTIONS, LIFETIME_SECONDS, OUTAGE_VISITORS = 9, 64, 5, 100
+"""h2load never ends if connections close exactly at its end, and ours last ten seconds."""
 OURS, TRAEFIK, CADDY, VARNISH = "Scrimp LB", "Traefik", "Caddy", "Varnish"
 GOALS = {TRAEFIK: 100, VARNISH: 1}
 """Our rate divided by the rival's."""

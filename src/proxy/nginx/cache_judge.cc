@@ -95,12 +95,14 @@ map "$scrimp_cache_verdict $status $scrimp_cache_fits $scrimp_cache_kind $scrimp
     # A request has waited in vain for another one's copy. The page skips the cache for 15 s.
     "~^status {rejects} .*[|]MISS (\S+) (?!\1)" 15;
 }}
-# When an expired copy may still be served: while it is being updated, and after a failure.
+# When an expired copy may still be served: while it is being updated, up to an age of about a
+# minute, and after a failure.
 map "$scrimp_cache_expires $scrimp_cache_kind\n$scrimp_cache_control" $scrimp_cache_stale {{
     default "stale-while-revalidate=30, stale-if-error=$scrimp_cache_grace";
     "~^0 " $upstream_http_scrimp_cache_control;
     "~*^@1 |^\S+ (?!file).*\n.*-revalidate(?!=)" stale-if-error=0;
     "~^@" stale-if-error=$scrimp_cache_grace;
+    "~^(?:[1-9]|10) " "stale-while-revalidate=50, stale-if-error=$scrimp_cache_grace";
 }}
 map $scrimp_cache_control $scrimp_cache_grace {{
     default 259200;

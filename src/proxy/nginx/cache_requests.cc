@@ -149,6 +149,7 @@ void write_anonymity_location(Text& text, const RenderOptions& options) {
     text.line("proxy_pass http://scrimp-cache/;");
     text.line("proxy_method HEAD;");  // nginx closes the connection after a response with a body.
     text.line("proxy_pass_request_body off;");
+    text.line("proxy_buffer_size 1k;");
     text.line("proxy_cache off;");
     text.line("proxy_intercept_errors off;");
     text.line(fmt::format("proxy_set_header Host {};", probe_host));
