@@ -6,9 +6,8 @@ import json
 import pathlib
 import re
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
-from harness.cached_site import BLOG, HOUR, SECOND, CachedSiteCase, page
+from harness.cached_site import HOUR, SECOND, CachedSiteCase, page
 from harness.node import application
 from harness.wait import wait_until
 
@@ -34,7 +33,7 @@ class Shares(CachedSiteCase):
     def test_a_crawler_does_not_displace_the_copies_of_another_site(self):
         self.serve(cache=True)
         port = self.cluster.nginx.https_port
-        # With this many sites, each has room for only 4,000 copies.
+        # With this many sites, each has only 32 MB.
         for name in ("manual", *(f"other{each}" for each in range(14))):
             site = application(name, port, self.blog.port, [f"{name}.scrimp.test"])
             self.site_file.with_name(f"{name}.json").write_text(json.dumps({**site, "cache": True}))
@@ -44,19 +43,10 @@ class Shares(CachedSiteCase):
         self.assertEqual(len(re.findall(r"listen 127[.]85[.]", text)), 3, "one origin serves all")
         url = page(SECOND)
         self.assertEqual(self.cluster.get(MANUAL, url).headers["x-cache-status"], "MISS")
-
-        def crawl(_):
-            with self.cluster.client.open(BLOG, port) as connection:
-                for _ in range(100):
-                    connection.sendall(
-                        f"GET {page(HOUR)} HTTP/1.1\r\nHost: {BLOG}\r\n\r\n".encode())
-                    response = http.client.HTTPResponse(connection)
-                    response.begin()
-                    self.assertEqual(response.read(), b"v1 for anybody")
-
-        with ThreadPoolExecutor(15) as threads:
-            list(threads.map(crawl, range(45)))
-        self.assertLess(len(list(self.cache_folder().glob("*/?/*"))), 4500)
+        for _ in range(40):
+            self.stored(HOUR, size=1_000_000)
+        wait_until(lambda: len(list(self.cache_folder().glob("*/?/*"))) < 40, 60,
+                   "the blog's oldest copies are deleted")
         self.blog.stop()
         self.assertEqual(self.cluster.get(MANUAL, url).body, "v1 for anybody")
 

@@ -32,27 +32,32 @@ constexpr std::uint32_t nginx_with_min_free = 1'019'001;
 /// Replaces status 503 for a site's limit, because an application's own 503 must pass.
 constexpr int over_limit_status = 591;
 
+std::size_t disk_megabytes(std::size_t sites) {
+    return std::max<std::size_t>(32, 512 / sites);
+}
+
 /// Each site has its own zone, so that its copies never displace those of another site.
 void write_zones(Text& text, const RenderOptions& options, const service::RoutingTable& table) {
     std::set<std::uint32_t> used;
     for (const service::Route& route : table.routes) {
         if (route.cache.epoch != 0) used.insert(route.cache.slot);
     }
-    // A megabyte holds 8,000 keys. 512 kB is the smallest zone with pages of 64 kB. nginx has to
-    // read all files of a zone again if its size changes, so that happens rarely.
-    const std::size_t key_kilobytes = std::max<std::size_t>(512, 8192 / std::bit_ceil(used.size()));
-    const std::size_t megabytes = std::max<std::size_t>(32, 512 / used.size());
+    const std::size_t megabytes = disk_megabytes(used.size());
+    // A full zone can fail a request, so it holds twice the keys of the files that fit on the disk.
+    // nginx has to read all files again if its size changes, so that happens rarely.
+    const std::size_t key_megabytes = disk_megabytes(std::bit_floor(used.size())) / 16;
     const std::string min_free =
         nginx_version(options) >= nginx_with_min_free
             ? fmt::format(" min_free={}m", service::cache_free_megabytes_min / 2)
             : "";
     // nginx deletes the files that earlier sites have left in unused slots.
     for (std::uint32_t slot = 0; slot <= (*used.rbegin() | 3U); ++slot) {
+        const bool is_used = used.contains(slot);
         text.line(fmt::format(
-            "proxy_cache_path {} levels=1 keys_zone=scrimp_cache_{}:{}k max_size={}m{} inactive=3d "
-            "use_temp_path=off;",
+            "proxy_cache_path {} levels=1 keys_zone=scrimp_cache_{}:{}m max_size={}m{} inactive=3d "
+            "manager_files=1000 use_temp_path=off;",
             nginx_quoted(fmt::format("{}/site-{}", nginx_cache_files(options).directory, slot)),
-            slot, key_kilobytes, used.contains(slot) ? megabytes : 0, min_free));
+            slot, is_used ? key_megabytes : 1, is_used ? megabytes : 0, min_free));
     }
 }
 
