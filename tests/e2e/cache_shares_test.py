@@ -45,7 +45,7 @@ class Shares(CachedSiteCase):
         self.assertEqual(self.cluster.get(MANUAL, url).headers["x-cache-status"], "MISS")
         for _ in range(40):
             self.stored(HOUR, size=1_000_000)
-        wait_until(lambda: len(list(self.cache_folder().glob("*/?/*"))) < 40, 60,
+        wait_until(lambda: 0 < len(list(self.cache_folder().glob("??/*"))) < 40, 60,
                    "the blog's oldest copies are deleted")
         self.blog.stop()
         self.assertEqual(self.cluster.get(MANUAL, url).body, "v1 for anybody")
@@ -54,7 +54,7 @@ class Shares(CachedSiteCase):
         self.serve(cache=True)
 
         def megabytes():
-            return sum(each.stat().st_size for each in self.cache_folder().glob("*/?/*.*")) >> 20
+            return sum(each.stat().st_size for each in self.cache_folder().glob("??/*.*")) >> 20
 
         endless = {"chunked": 1, "endless": 1, "size": 100_000}
         with self.send(page(HOUR, "Content-Type: application/json", **endless)) as connection:

@@ -87,7 +87,7 @@ class Responses(CachedSiteCase):
             self.stored(*headers, path="/timed")
 
         def lifetimes():
-            texts = map(pathlib.Path.read_bytes, self.cache_folder().glob("*/?/" + 32 * "?"))
+            texts = map(pathlib.Path.read_bytes, self.cache_folder().glob("??/" + 32 * "?"))
             return sorted(int(re.search(rb"X-Accel-Expires: (\d+)", each)[1])
                           for each in texts if b"/timed" in each)
 

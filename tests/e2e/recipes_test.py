@@ -119,7 +119,7 @@ class Recipes(SetupCase):
         backend = self.set_up_backend(balancer)
         self.follow(commands_of("cache.md", "Caching"), backend)
         self.assertEqual([source(), source(), source("api")], [["MISS"], ["HIT"], []])
-        self.assertTrue(any(balancer.file("/var/cache/scrimplb-nginx").glob("site-*/?/*")))
+        self.assertTrue(any(balancer.file("/var/cache/scrimplb-nginx").glob("??/*")))
         self.follow(commands_of("cache.md", "Empty the cache"), backend)
         self.assertEqual([source(), source()], [["MISS"], ["HIT"]])
         self.wait_for("% from the cache", lambda: source() and balancer.root.try_run(

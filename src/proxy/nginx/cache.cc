@@ -53,11 +53,15 @@ void write_zones(Text& text, const RenderOptions& options, const service::Routin
     // nginx deletes the files that earlier sites have left in unused slots.
     for (std::uint32_t slot = 0; slot <= (*used.rbegin() | 3U); ++slot) {
         const bool is_used = used.contains(slot);
+        // These must not be subfolders. Workers could replace one with a link, and nginx's master
+        // would then give them its target.
+        const std::string folder =
+            nginx_cache_files(options).directory + (slot == 0 ? "" : fmt::format("-{}", slot));
         text.line(fmt::format(
-            "proxy_cache_path {} levels=1 keys_zone=scrimp_cache_{}:{}m max_size={}m{} inactive=3d "
+            "proxy_cache_path {} levels=2 keys_zone=scrimp_cache_{}:{}m max_size={}m{} inactive=3d "
             "manager_files=1000 use_temp_path=off;",
-            nginx_quoted(fmt::format("{}/site-{}", nginx_cache_files(options).directory, slot)),
-            slot, is_used ? key_megabytes : 1, is_used ? megabytes : 0, min_free));
+            nginx_quoted(folder), slot, is_used ? key_megabytes : 1, is_used ? megabytes : 0,
+            min_free));
     }
 }
 
@@ -263,8 +267,7 @@ void write_cache_settings(Text& text, const RenderOptions& options,
     write_nginx_variable(text, "scrimp_cache_since", "");
     write_anonymity_maps(text);
     text.line(response_maps);
-    // nginx creates folders in this order, and the judge's folder contains those of the zones.
-    write_cache_judge(text, options, nginx_cache_files(options));
+    write_cache_judge(text, options, nginx_cache_files(options).pause_file);
     write_zones(text, options, table);
 }
 

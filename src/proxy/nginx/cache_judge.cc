@@ -12,7 +12,6 @@
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/loopback.h"
-#include "proxy/nginx/quoting.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
 #include "service/routing/site_caches.h"
@@ -232,7 +231,7 @@ bool hides_withdrawn_pages(const RenderOptions& options) {
     return nginx_version(options) < 1'019'003;
 }
 
-void write_cache_judge(Text& text, const RenderOptions& options, const CacheFiles& files) {
+void write_cache_judge(Text& text, const RenderOptions& options, std::string_view pause_file) {
     write_judge_maps(text);
     text.line("# This server detects unknown headers, and rejects the origins of other epochs.");
     open_loopback_server(text, options, " default_server");
@@ -244,11 +243,8 @@ void write_cache_judge(Text& text, const RenderOptions& options, const CacheFile
     text.line(fmt::format("server_name {}.*;", nginx_judge_name));
     text.line("set_real_ip_from 127.0.0.0/8;");
     text.line("real_ip_header X-Real-IP;");
-    text.line(fmt::format("proxy_temp_path {};", nginx_quoted(files.directory)));
-    if (!files.pause_file.empty()) {
-        write_line_if(text, fmt::format("-e {}", files.pause_file),
-                      "set $scrimp_cache_is_paused 1;");
-    }
+    if (!pause_file.empty())
+        write_line_if(text, fmt::format("-e {}", pause_file), "set $scrimp_cache_is_paused 1;");
     write_fetch_limit(text, options);
     write_judge_forwarding(text);
     write_instructions(text);

@@ -30,7 +30,8 @@ inline constexpr int judge_withdraws_status = 592;
 /// Returns true if this nginx would serve an expired copy in place of status 403 or 404.
 [[nodiscard]] bool hides_withdrawn_pages(const RenderOptions& options);
 
-/// Writes the judge, its maps, and the default server of its address to the http block.
-void write_cache_judge(Text& text, const RenderOptions& options, const CacheFiles& files);
+/// Writes the judge, its maps, and the default server of its address to the http block. Nothing is
+/// stored while `pause_file` exists.
+void write_cache_judge(Text& text, const RenderOptions& options, std::string_view pause_file);
 
 }  // namespace scrimp::proxy

@@ -162,7 +162,7 @@ std::uint64_t random_epoch(std::uint64_t random) {
 
 void SiteCaches::restore(CacheRecords records) {
     records_ = std::move(records);
-    // The copies of 0.5.0 are in another folder. A rollback must not make them reachable again.
+    // The copies of 0.5.0 follow an unsafe rule. A rollback must not make them reachable again.
     for (auto& [application, record] : records_) {
         if (!record.slot) record.epoch = 0;
     }
