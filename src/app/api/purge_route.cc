@@ -90,10 +90,11 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
         std::string site;
         const Result<void> read = read_body(request.body, [&site](Fields& fields) {
             site = purge_subject(fields.trimmed_text("application").value_or(""));
-            if (site.empty())
+            if (site.empty()) {
                 fields.refuse(
                     "application",
                     "must be one application name, domain or URL, such as blog.example.com/post");
+            }
         });
         if (!read) return reply->send(admin::problem(400, read.error().message));
         const auto responses = std::make_shared<service::PurgeResponses>();
