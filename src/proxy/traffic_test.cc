@@ -132,6 +132,16 @@ TEST(ProxyTraffic, counts_requests_and_attempts_of_nginx) {
     EXPECT_EQ(counted.of("web").requests, 0U);
 }
 
+TEST(ProxyTraffic, remembers_the_latest_request_that_is_neither_get_nor_head) {
+    Counted counted(nginx_traffic());
+    counted.hear("scrimp: 1 GET|scrimp_web|200|10.0.0.1:80|200|0.004");
+    counted.hear("scrimp: 100 HEAD|scrimp_web|200|10.0.0.1:80|200|0.004");
+    EXPECT_EQ(counted.of("web").requests, 101U);
+    EXPECT_EQ(counted.traffic.latest_write(), std::nullopt);
+    counted.hear("scrimp: 1 POST|scrimp_web|200|10.0.0.1:80|200|0.004");
+    EXPECT_EQ(counted.traffic.latest_write(), counted.now);
+}
+
 TEST(ProxyTraffic, ignores_what_it_does_not_know) {
     Counted counted(nginx_traffic());
     for (const char* words : {"|404|-|-|-", "scrimp_other|200|10.0.0.1:80|200|0.1", "", "|", "web",

@@ -277,6 +277,7 @@ void TrafficCounts::add(Instant now, std::string_view name, const ServedRequests
     const ProxyName* const found = find_sorted(names_, name, &ProxyName::text);
     if (found == nullptr) return;
     sites_[found->site].all.add(now, served);
+    if (served.writes > 0) latest_write_ = now;
     add_recent(now, sites_[found->site].application, served.requests);
 }
 

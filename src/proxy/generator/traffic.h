@@ -55,6 +55,7 @@ struct ServedRequests {
     std::uint64_t bytes = 0;          ///< Sent to clients.
     std::uint64_t cached = 0;         ///< Responses that came from the proxy's cache.
     CacheOutcome cache_outcome = CacheOutcome::Unknown;
+    std::uint64_t writes = 0;  ///< With a method other than GET and HEAD. Only nginx reports it.
 };
 
 /// One request with this HTTP status. 0 and 499 say that the client has gone, 504 that the proxy
@@ -144,6 +145,8 @@ class TrafficCounts {
     /// Returns a count of the application's requests that is halved every day. Unlike the figures,
     /// it is kept while the application has no route.
     [[nodiscard]] std::uint64_t recent_requests(const service::Name& application) const;
+    /// When a request with a method other than GET and HEAD last ended, on any site.
+    [[nodiscard]] std::optional<Instant> latest_write() const { return latest_write_; }
 
   private:
     using NameOnPort = std::pair<std::string_view, std::uint16_t>;
@@ -177,6 +180,7 @@ class TrafficCounts {
     Observer observer_;
     Instant began_;
     std::optional<Instant> sampled_{};
+    std::optional<Instant> latest_write_{};
     // Sorted vectors need less than half of the memory of maps.
     std::vector<Site> sites_;
     std::vector<Backend> backends_;

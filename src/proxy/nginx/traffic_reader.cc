@@ -68,8 +68,9 @@ class NginxTrafficReader final : public TrafficReader {
         const std::size_t begin = text.find(log_tag);
         if (begin == std::string_view::npos) return;
         text.remove_prefix(begin + log_tag.size());
+        std::string_view method = take_value(text, "|");
         const std::uint32_t scale = std::clamp(
-            number_of<std::uint32_t>(take_value(text, "|")).value_or(0), 0U, sample_scale);
+            number_of<std::uint32_t>(take_value(method, " ")).value_or(0), 0U, sample_scale);
         if (scale == 0) return;
         if (scale > 1) traffic.note_sample(now);
         std::string_view site = take_value(text, "|");
@@ -95,6 +96,7 @@ class NginxTrafficReader final : public TrafficReader {
         served.cached = cache == "HIT" || cache == "STALE" || cache == "UPDATING" ? scale : 0;
         served.cache_outcome = cache_outcome_of(status, cache, text);
         served.client_errors = status.starts_with('4') ? scale : 0;
+        served.writes = method == "GET" || method == "HEAD" ? 0 : scale;
         served.bytes = scale * bytes.value_or(0);
         traffic.add(now, site, served);
     }
