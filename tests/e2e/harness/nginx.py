@@ -11,7 +11,7 @@ import resource
 
 from .distribution import SHUTDOWN_SECONDS, WORKER_CONNECTIONS, nginx_settings
 from .proxy import Proxy, read, version_of
-from .wait import wait_until
+from .wait import reload_probes, wait_until
 
 NGINX = os.environ.pop("NGINX", "/usr/sbin/nginx")  # nginx has a use of its own for it.
 
@@ -87,13 +87,27 @@ class Nginx(Proxy):
     def is_up(self):
         return os.path.exists(os.path.join(self.prefix, "nginx.pid")) and self.workers()
 
-    def wait_for_old_workers(self, seconds):
-        """For a tenth of a second, old workers accept connections beside the new ones."""
-        def accepting():
-            return sum("shutting down" not in title and "cache" not in title for title in (
-                read(f"/proc/{worker}/cmdline") for worker in self.workers()))
+    def start(self):
+        super().start()
+        reload_probes.append(self._has_old_workers)
 
-        wait_until(lambda: accepting() == self._worker_count, seconds, "only new workers accept")
+    def stop(self):
+        if self._has_old_workers in reload_probes:
+            reload_probes.remove(self._has_old_workers)
+        super().stop()
+
+    def _accepting_workers(self):
+        """For a tenth of a second, old workers accept connections beside the new ones."""
+        titles = (read(f"/proc/{worker}/cmdline") for worker in self.workers())
+        return sum(bool(title) and "shutting down" not in title and "cache" not in title
+                   for title in titles)
+
+    def _has_old_workers(self):
+        return self._accepting_workers() > self._worker_count
+
+    def wait_for_old_workers(self, seconds):
+        wait_until(lambda: self._accepting_workers() == self._worker_count, seconds,
+                   "only new workers accept")
 
     def reload_command(self):
         return ["sh", "-c", f"kill -HUP $(cat {self.prefix}/nginx.pid)"]
