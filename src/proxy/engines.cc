@@ -22,6 +22,7 @@
 #include "proxy/nginx/nginx.h"
 #include "proxy/nginx/stored_epochs.h"
 #include "proxy/nginx/stream.h"
+#include "proxy/nginx/tls.h"
 #include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/verify.h"
 

@@ -132,14 +132,19 @@ TEST(ProxyTraffic, counts_requests_and_attempts_of_nginx) {
     EXPECT_EQ(counted.of("web").requests, 0U);
 }
 
-TEST(ProxyTraffic, remembers_the_latest_request_that_is_neither_get_nor_head) {
+TEST(ProxyTraffic, notes_writes_on_kept_http1_connections) {
     Counted counted(nginx_traffic());
-    counted.hear("scrimp: 1 GET|scrimp_web|200|10.0.0.1:80|200|0.004");
-    counted.hear("scrimp: 100 HEAD|scrimp_web|200|10.0.0.1:80|200|0.004");
-    EXPECT_EQ(counted.of("web").requests, 101U);
-    EXPECT_EQ(counted.traffic.latest_write(), std::nullopt);
-    counted.hear("scrimp: 1 POST|scrimp_web|200|10.0.0.1:80|200|0.004");
-    EXPECT_EQ(counted.traffic.latest_write(), counted.now);
+    const auto is_noted = [&counted](const std::string& request, Duration later = {}) {
+        counted.hear("scrimp: " + request + "|scrimp_web|200|10.0.0.1:80|200|0.004");
+        return counted.traffic.has_kept_writes(counted.now + later);
+    };
+    for (const char* other : {"1 GET 2", "1 HEAD 2", "1 POST 1", "1 POST h22", "1 POST"}) {
+        EXPECT_FALSE(is_noted(other)) << other;
+    }
+    EXPECT_EQ(counted.of("web").requests, 5U);
+    EXPECT_TRUE(is_noted("1 POST 2"));
+    EXPECT_FALSE(is_noted("1 POST 3", std::chrono::seconds{3}));
+    EXPECT_TRUE(is_noted("100 GET 4", std::chrono::seconds{30})) << "a sample omits most writes";
 }
 
 TEST(ProxyTraffic, ignores_what_it_does_not_know) {

@@ -113,6 +113,7 @@ class ApplicationsContract(RequestCase):
         for name, method, status, is_retried in (
                 ("four", "GET", 500, True), ("four", "POST", 500, False),
                 ("four", "MOVE", 500, False), ("four", "GET", 503, False),
+                ("four", "PUT", 500, False), ("four", "DELETE", 500, False),
                 ("one", "GET", 500, False), ("sticky", "GET", 500, False)):
             path = f"/error/{status}/{name}/{method}"
             for _ in range(8):
@@ -120,6 +121,10 @@ class ApplicationsContract(RequestCase):
                 self.assertEqual((answer.status, answer.body), (status, "ours"), path)
             self.assertEqual(sum(worker.runs[path] for worker in self.workers),
                              16 if is_retried and ENGINE == "nginx" else 8, path)
+        for method in ("DELETE", "PUT"):
+            path = f"/broken/{method}"
+            self.assertIn(self.ask("four", path, method=method).status, (502, 503))
+            self.assertEqual(sum(worker.runs[path] for worker in self.workers), 1, path)
 
     def probe_never_delivered(self):
         for method, body in 3 * (("GET", None), ("POST", b"text")) if ENGINE == "nginx" else ():

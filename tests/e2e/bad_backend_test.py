@@ -26,7 +26,7 @@ class Errors(BadBackendCase):
     def test_only_a_get_is_retried_on_another_backend(self):
         self.serve()
         self.servers[0].status = 500
-        for method in ("POST", "MOVE"):
+        for method in ("POST", "MOVE", "PUT", "DELETE"):
             self.assertIn(500, self.statuses(f"/{method}", method=method))
             self.assertEqual(self.received(f"/{method}"), 12)
         for accept in ("text/html", "*/*"):

@@ -64,6 +64,7 @@ class ZeroLoss(TrafficCase):
     def setUp(self):
         super().setUp()
         self.addCleanup(NETWORK.mend)
+        self.unannounced = []
         self.make_certificates(some(10))
         self.install_key(self.balancer)
         # There is no root helper, so the node itself closes the connections to vanished hosts.
@@ -149,6 +150,7 @@ class ZeroLoss(TrafficCase):
             for chain, key in self.renewed:
                 os.replace(chain, self.nginx.chain)
                 os.replace(key, self.nginx.key)
+                self.unannounced.append(time.time())
                 self.nginx.reload()
                 time.sleep(2 * PAUSE)
 

@@ -90,9 +90,10 @@ std::string caddy_compression(std::uint32_t version) {
 }
 
 /// Caddy asks this matcher only about requests that have reached a backend, or found none. It
-/// matches until a backend is noted. The inner `not` notes it, and is never true.
+/// matches until a backend is noted. The inner `not` notes it, and is never true. It cannot tell
+/// whether a response has begun, so it omits the other repeatable_methods.
 constexpr std::string_view first_repetition =
-    R"("method": ["GET", "HEAD", "OPTIONS", "DELETE"], "not": [)"
+    R"("method": ["GET", "HEAD"], "not": [)"
     R"({"vars_regexp": {"{http.regexp.scrimp_sent.0}": {"pattern": ":"}}}, {"not": [)"
     R"({"vars_regexp": {"{http.reverse_proxy.upstream.hostport}": )"
     R"({"name": "scrimp_sent", "pattern": ":[0-9]+$"}}}, {}]}])";

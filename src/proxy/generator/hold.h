@@ -45,6 +45,10 @@ inline constexpr std::string_view epoch_header = "epoch";
 inline constexpr int slot_trial_status = 503;
 
 [[nodiscard]] std::string slot_socket_of(std::string_view hold_socket);
+/// The folder in which the node announces a reload to the proxy (proxy/nginx/closing.h).
+[[nodiscard]] inline std::string closing_folder_of(const std::string& hold_socket) {
+    return hold_socket + ".closing";
+}
 [[nodiscard]] std::optional<service::SlotRequest> parse_slot(std::string_view text);
 
 struct EndedSlot {

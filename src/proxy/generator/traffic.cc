@@ -277,7 +277,6 @@ void TrafficCounts::add(Instant now, std::string_view name, const ServedRequests
     const ProxyName* const found = find_sorted(names_, name, &ProxyName::text);
     if (found == nullptr) return;
     sites_[found->site].all.add(now, served);
-    if (served.writes > 0) latest_write_ = now;
     add_recent(now, sites_[found->site].application, served.requests);
 }
 
@@ -315,6 +314,11 @@ void TrafficCounts::observe(Instant now, std::string_view name, std::string_view
     const Result<Endpoint> backend = parse_endpoint(endpoint);
     outcomes.is_sample = is_sample(now);
     if (backend) observer_({sites_[found->site].application.folded(), *backend}, outcomes);
+}
+
+bool TrafficCounts::has_kept_writes(Instant now) const {
+    constexpr std::chrono::seconds pause_max{3};
+    return kept_write_ && now < *kept_write_ + pause_max * (is_sample(now) ? sample_scale : 1);
 }
 
 bool TrafficCounts::is_sample(Instant now) const {

@@ -145,8 +145,11 @@ class TrafficCounts {
     /// Returns a count of the application's requests that is halved every day. Unlike the figures,
     /// it is kept while the application has no route.
     [[nodiscard]] std::uint64_t recent_requests(const service::Name& application) const;
-    /// When a request with a method other than GET and HEAD last ended, on any site.
-    [[nodiscard]] std::optional<Instant> latest_write() const { return latest_write_; }
+
+    /// A client has sent a write on a kept connection that a reload would close.
+    void note_kept_write(Instant now) { kept_write_ = now; }
+    /// Whether further such writes are likely.
+    [[nodiscard]] bool has_kept_writes(Instant now) const;
 
   private:
     using NameOnPort = std::pair<std::string_view, std::uint16_t>;
@@ -180,7 +183,7 @@ class TrafficCounts {
     Observer observer_;
     Instant began_;
     std::optional<Instant> sampled_{};
-    std::optional<Instant> latest_write_{};
+    std::optional<Instant> kept_write_{};
     // Sorted vectors need less than half of the memory of maps.
     std::vector<Site> sites_;
     std::vector<Backend> backends_;

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 #include "proxy/generator/defaults.h"
+#include "proxy/nginx/closing.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/location.h"
@@ -93,6 +94,10 @@ std::string_view location_for(Traffic traffic) {
     switch (traffic) {
         case Traffic::Pages:
             return nginx_pages;
+        case Traffic::Writes:
+            return nginx_writes;
+        case Traffic::Closing:
+            return nginx_closing;
         case Traffic::Streams:
             return nginx_streams;
         case Traffic::LongLived:
@@ -112,7 +117,16 @@ std::string_view location_for(Traffic traffic) {
     return "@scrimp_retries";
 }
 
-void write_sorting(Text& text, std::string_view suffix) {
+std::vector<Traffic> sorted_traffic(const RenderOptions& options, bool has_large_buffer) {
+    std::vector all{Traffic::Pages,   Traffic::Writes,    Traffic::Retries,
+                    Traffic::Streams, Traffic::LongLived, Traffic::Uploads};
+    if (has_large_buffer) all.push_back(Traffic::OtherUploads);
+    if (closes_before_reload(options)) all.push_back(Traffic::Closing);
+    return all;
+}
+
+void write_sorting(Text& text, const RenderOptions& options, std::string_view suffix) {
+    if (closes_before_reload(options)) write_closing_check(text, suffix);
     write_line_if(text, "$scrimp_traffic", "return 418;");
     text.line(fmt::format("error_page 418 = \"${{scrimp_traffic}}{}\";", suffix));
 }
@@ -190,8 +204,10 @@ void write_pass(Text& text, Traffic traffic, const PassTargets& targets) {
     const bool is_unbuffered = is_upload && !targets.buffers_uploads;
     if (is_unbuffered) text.line("proxy_request_buffering off;");
     const service::Options& options = targets.options;
-    const bool is_ordinary = traffic == Traffic::Usual || traffic == Traffic::Pages;
-    const bool retries_errors = is_ordinary && retries_server_errors(options);
+    const bool is_ordinary = traffic == Traffic::Usual || traffic == Traffic::Pages ||
+                             traffic == Traffic::Writes || traffic == Traffic::Closing;
+    const bool retries_errors =
+        is_ordinary && traffic != Traffic::Writes && retries_server_errors(options);
     if (!retries_errors &&
         (options.connect_timeout || options.read_timeout || options.send_timeout))
         write_connecting(text, "proxy", options);

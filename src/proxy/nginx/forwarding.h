@@ -19,6 +19,8 @@ namespace scrimp::proxy {
 enum class Traffic : std::uint8_t {
     Usual,
     Pages,      ///< A browser's requests for pages, which never receive an event stream.
+    Writes,     ///< Methods such as PUT, which nginx would repeat after status 500.
+    Closing,    ///< Usual requests shortly before a reload (proxy/nginx/closing.h).
     Retries,    ///< Usual requests whose first try has failed.
     Streams,    ///< Requests that may get an event stream, which may be silent for long.
     LongLived,  ///< Upgrades and the requests of EventSource, which do not end by themselves.
@@ -51,8 +53,12 @@ void write_backend_defaults(Text& text, const RenderOptions& options, bool plain
 /// reach it: the site with the application's port, or the application's address.
 [[nodiscard]] std::vector<std::string> backend_hosts(const RenderOptions& options);
 
+/// Returns the kinds of traffic that need a location beside that with write_sorting().
+[[nodiscard]] std::vector<Traffic> sorted_traffic(const RenderOptions& options,
+                                                  bool has_large_buffer);
+
 /// Sends requests that are not usual to their locations, whose names end with `suffix`.
-void write_sorting(Text& text, std::string_view suffix);
+void write_sorting(Text& text, const RenderOptions& options, std::string_view suffix);
 
 /// The targets of proxy_pass.
 struct PassTargets {

@@ -205,7 +205,7 @@ class PlaceWriter {
             text_.open("location " + named(released_location));
         }
         const bool is_shared = sorts && adopt_equal_forwarding();
-        if (sorts) write_sorting(text_, forwarding_suffix_);
+        if (sorts) write_sorting(text_, place_.options, forwarding_suffix_);
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
         text_.close();
         if (sorts && !is_shared) forwarding_locations();
@@ -218,11 +218,7 @@ class PlaceWriter {
     }
 
     void forwarding_locations() {
-        for (const Traffic each : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
-                                   Traffic::LongLived, Traffic::Uploads}) {
-            apart(each);
-        }
-        if (has_large_buffer()) apart(Traffic::OtherUploads);
+        for (const Traffic each : sorted_traffic(place_.options, has_large_buffer())) apart(each);
     }
 
     /// Uses the forwarding_locations() of an earlier place if they are equal to this one's. Returns

@@ -8,6 +8,7 @@
 #include "base/replace.h"
 #include "proxy/generator/names.h"
 #include "proxy/generator/traffic.h"
+#include "proxy/nginx/closing.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
@@ -102,8 +103,8 @@ std::string nginx_access_log_in(std::string_view text) {
 namespace {
 
 constexpr std::string_view log_format =
-    "log_format scrimp_traffic '$scrimp_told $request_method|$scrimp_site|$status|$upstream_addr|"
-    "$upstream_status|$upstream_header_time|$bytes_sent";
+    "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site|$status|"
+    "$upstream_addr|$upstream_status|$upstream_header_time|$bytes_sent{}';";
 
 std::string log_line(const RenderOptions& options) {
     return fmt::format(
@@ -125,7 +126,9 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_
         text.line(
             R"(map '' $scrimp_hop { default "$upstream_cache_status $sent_http_x_cache_reason"; })");
     }
-    text.line(fmt::format("{}{}';", log_format, has_caches ? "|$scrimp_hop" : ""));
+    text.line(fmt::format(log_format,
+                          closes_before_reload(options) ? " $http2$connection_requests" : "",
+                          has_caches ? "|$scrimp_hop" : ""));
 }
 
 void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,

@@ -44,6 +44,7 @@
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
+#include "proxy/nginx/closing.h"
 #include "proxy/nginx/comments.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
@@ -125,6 +126,8 @@ class Renderer {
         write_reading_guide(text_);
         write_variables(text_, options_, plain_domains_);
         write_request_maps(text_);
+        if (closes_before_reload(options_))
+            generation_at_.push_back(write_closing_maps(text_, options_));
         write_retry_maps(text_, table_, upstream_names_);
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
@@ -199,7 +202,7 @@ class Renderer {
         const auto has_passwords = [](const service::Route& route) {
             return !route.application.options->basic_auth.empty();
         };
-        const bool has_many = has_caches(table_) ||
+        const bool has_many = has_caches(table_) || has_sticky() ||
                               std::ranges::any_of(table_.routes, has_passwords) ||
                               std::ranges::any_of(own, &NginxOwnServer::is_shared);
         if (has_many && !nginx_http(options_).sizes_variables)

@@ -35,9 +35,7 @@ void write_plain_pass(Text& text, Traffic traffic, const NginxPlainSites& sites)
 void write_traffic_locations(Text& text, const RenderOptions& options,
                              const NginxPlainSites& sites) {
     const bool has_large_buffer = !sites.plain && uses_large_upload_buffers(options);
-    for (const Traffic traffic : {Traffic::Pages, Traffic::Retries, Traffic::Streams,
-                                  Traffic::LongLived, Traffic::Uploads, Traffic::OtherUploads}) {
-        if (traffic == Traffic::OtherUploads && !has_large_buffer) continue;
+    for (const Traffic traffic : sorted_traffic(options, has_large_buffer)) {
         text.open(fmt::format("location {}", location_for(traffic)));
         if (traffic == Traffic::Uploads && has_large_buffer)
             write_large_upload_buffer(text, options, nginx_other_uploads);
@@ -75,7 +73,7 @@ void write_plain_sites(Text& text, const RenderOptions& options, const NginxPlai
     text.open("location /");
     write_unserved(text, sites);
     if (forwards) {
-        write_sorting(text, "");
+        write_sorting(text, options, "");
         write_plain_pass(text, Traffic::Usual, sites);
     }
     write_if_unavailable(text);

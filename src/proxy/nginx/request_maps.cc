@@ -1,9 +1,7 @@
 #include "proxy/nginx/request_maps.h"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
-#include "proxy/generator/defaults.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -52,10 +50,8 @@ void write_traffic_map(Text& text) {
          R"re(~^.*+\n.*+\n(?:[0-9]{6}|[6-9][0-9]{4}| [^ ]|  HTTP/[23][.]0 P))re", nginx_uploads);
     rule("Any other request that accepts an event stream.", R"(~*^(?:.*+\n){3}.*text/event-stream)",
          nginx_streams);
-    rule("A method that nginx would repeat after status 500, although that is not safe.",
-         fmt::format(R"(~^.*+\n.*+\n.* (?!(?:POST|PATCH|{})\n)[^ \n]++\n)",
-                     fmt::join(repeatable_methods, "|")),
-         nginx_streams);
+    rule("A method that nginx would repeat after status 500, although it may have had an effect.",
+         R"(~^.*+\n.*+\n.* (?!(?:GET|HEAD|POST|PATCH)\n)[^ \n]++\n)", nginx_writes);
     rule("A browser's form.", R"(~ POST\ntext/html)", nginx_pages);
     text.close();
 }

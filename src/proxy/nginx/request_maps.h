@@ -12,6 +12,7 @@ namespace scrimp::proxy {
 
 /// The values of $scrimp_traffic, which is empty for an ordinary request. They name locations.
 inline constexpr std::string_view nginx_pages = "@scrimp_pages";
+inline constexpr std::string_view nginx_writes = "@scrimp_writes";
 inline constexpr std::string_view nginx_streams = "@scrimp_streams";
 inline constexpr std::string_view nginx_long_lived = "@scrimp_long_lived";
 inline constexpr std::string_view nginx_uploads = "@scrimp_uploads";

@@ -6,7 +6,8 @@
 // decides, by the bytes that each try has sent, whether the request goes on in a named location.
 //
 // Status 500 is the exception, because only nginx's own retry can pass the last response on. It is
-// retried once, and only if it came quickly: an overloaded application fails slowly.
+// retried once, for GET and HEAD, and only if it came quickly: an overloaded application fails
+// slowly.
 //
 // A retry uses a second upstream with the same servers. It keeps no connections, since those to a
 // backend that has just died would look like further deliveries. It skips a server after one

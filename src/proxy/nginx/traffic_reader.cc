@@ -68,10 +68,11 @@ class NginxTrafficReader final : public TrafficReader {
         const std::size_t begin = text.find(log_tag);
         if (begin == std::string_view::npos) return;
         text.remove_prefix(begin + log_tag.size());
-        std::string_view method = take_value(text, "|");
+        std::string_view request = take_value(text, "|");  // Such as "1 POST 3".
         const std::uint32_t scale = std::clamp(
-            number_of<std::uint32_t>(take_value(method, " ")).value_or(0), 0U, sample_scale);
+            number_of<std::uint32_t>(take_value(request, " ")).value_or(0), 0U, sample_scale);
         if (scale == 0) return;
+        const std::string_view method = take_value(request, " ");
         if (scale > 1) traffic.note_sample(now);
         std::string_view site = take_value(text, "|");
         take_scheme(site);
@@ -97,6 +98,8 @@ class NginxTrafficReader final : public TrafficReader {
         served.cache_outcome = cache_outcome_of(status, cache, text);
         served.client_errors = status.starts_with('4') ? scale : 0;
         served.writes = method == "GET" || method == "HEAD" ? 0 : scale;
+        if (served.writes > 0 && number_of<std::uint64_t>(request) > 1U)
+            traffic.note_kept_write(now);
         served.bytes = scale * bytes.value_or(0);
         traffic.add(now, site, served);
     }

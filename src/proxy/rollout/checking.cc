@@ -1,6 +1,7 @@
 // Takes a new text to the target: writes it as the candidate, runs the check, and swaps it in.
 //
-// A text that needs a reload may first wait for old workers (old_workers.h).
+// A text that needs a reload may first wait for old workers (old_workers.h), and after its check
+// for clients to close their connections.
 #include <algorithm>
 
 #include "proxy/rollout/old_workers.h"
@@ -12,6 +13,8 @@ namespace scrimp::proxy::rollout {
 namespace {
 
 constexpr Duration count_interval = std::chrono::seconds{1};
+/// A client that sends a request at least this often has no idle connection at the reload.
+constexpr Duration closing_time = std::chrono::seconds{1};
 
 /// Reports the warnings of a check that accepted the text. They appear in no other log.
 void report_warnings(Context& context, const std::string& output) {
@@ -59,13 +62,14 @@ class Checking final : public PhaseMachine {
                 return write();
             case Step::Write:
                 if (!outcome) return Ended{Verdict::WriteFailed, outcome.error().message};
-                if (context_.config.check_command.empty()) return swap();
+                if (context_.config.check_command.empty()) return let_clients_close(now);
                 step_ = Step::Check;
                 check_begun_at_ = now;
                 return perform(context_.check());
             case Step::Check:
                 context_.attempt->check_duration = now - check_begun_at_;
-                return handle_checked(outcome);
+                return handle_checked(now, outcome);
+            case Step::LetClientsClose:
             case Step::Swap:
                 break;
         }
@@ -88,6 +92,11 @@ class Checking final : public PhaseMachine {
         step_ = Step::ReclaimMemory;
         return perform(CountOldWorkers{.reclaims_memory = true});
     }
+    Next handle_deadline(Instant /*now*/) override { return swap(); }
+    [[nodiscard]] Instant next_deadline() const override {
+        if (step_ != Step::LetClientsClose) return never;
+        return context_.debounce.is_waiting() && context_.debounce.hurries() ? Instant{} : swap_at_;
+    }
     [[nodiscard]] Phase phase() const override {
         return step_ == Step::Swap ? Phase::Reloading : Phase::Checking;
     }
@@ -102,6 +111,7 @@ class Checking final : public PhaseMachine {
         ReclaimMemory,
         Write,
         Check,
+        LetClientsClose,
         Swap
     };
 
@@ -137,7 +147,7 @@ class Checking final : public PhaseMachine {
         step_ = Step::Write;
         return perform(WriteFile{context_.files.candidate_path, text_});
     }
-    Next handle_checked(const Outcome& outcome) {
+    Next handle_checked(Instant now, const Outcome& outcome) {
         const std::string& output = outcome ? *outcome : outcome.error().message;
         const auto learn = context_.generator.learn;
         if (!attempt().is_pin() && learn != nullptr && learn(output, context_.config.options)) {
@@ -145,7 +155,17 @@ class Checking final : public PhaseMachine {
         }
         if (!outcome) return refusal_of(context_, output, text_);
         report_warnings(context_, output);
-        return swap();
+        return let_clients_close(now);
+    }
+    Next let_clients_close(Instant now) {
+        const bool would_lose_writes =
+            context_.traffic != nullptr && context_.traffic->has_kept_writes(now);
+        if (!would_lose_writes || context_.served.generation.empty()) return swap();
+        context_.announce_reload(context_.served.generation);
+        if (is_urgent_) return swap();
+        step_ = Step::LetClientsClose;
+        swap_at_ = now + closing_time;
+        return Pending{};
     }
     Next swap() {
         step_ = Step::Swap;
@@ -156,6 +176,7 @@ class Checking final : public PhaseMachine {
     std::unique_ptr<Patch> patch_;
     bool is_urgent_;
     Instant check_begun_at_{};
+    Instant swap_at_{};
     Step step_ = Step::AskBeforePatch;
 };
 

@@ -97,6 +97,7 @@ struct World {
     bool is_out_of_reach = false;  ///< Runs, but nobody answers for the generation.
     int reloads_lost = 0;          ///< So many reloads pass unheard.
     std::string below = "";        ///< What it says below its generation; a reload ends it.
+    std::string closing = "";      ///< The generation whose reload is announced.
     std::vector<std::string> steps;
 
     [[nodiscard]] std::optional<std::string> text_at(std::string_view path) const {
@@ -174,6 +175,7 @@ struct World {
         return "\n";
     }
     Result<std::string> operator()(const CountOldWorkers&) { return fail("/proc is hidden"); }
+    Result<std::string> operator()(const AnnounceReload&) { return ""; }
     Result<std::string> operator()(const PrintText&) { return ""; }
     Result<std::string> operator()(const RolloutNotice&) { return ""; }
     Result<std::string> operator()(const RolloutEnded&) { return ""; }
@@ -223,6 +225,8 @@ class Stage {
                     ended.push_back(*end);
                 } else if (const auto* print = std::get_if<PrintText>(&*action)) {
                     printed.push_back(print->text);
+                } else if (const auto* announce = std::get_if<AnnounceReload>(&*action)) {
+                    world.closing = announce->generation;
                 } else if (const auto* notice = std::get_if<RolloutNotice>(&*action)) {
                     notices.push_back(notice->text);
                 } else {

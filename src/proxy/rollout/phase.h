@@ -10,6 +10,7 @@
 #include <utility>
 #include <variant>
 
+#include "proxy/generator/hold.h"
 #include "proxy/rollout/culprits.h"
 #include "proxy/rollout/drift.h"
 #include "proxy/rollout/rollout.h"
@@ -80,6 +81,9 @@ struct Context {
     std::optional<WorkerWait> worker_wait{};
     std::optional<Attempt> attempt{};  ///< Set during every phase but the drift check.
     bool has_timed_out = false;        ///< The proxy did not respond after its first reload.
+    const TrafficCounts* traffic = nullptr;
+    /// The generation that the last AnnounceReload has named. Nothing: a former process may have.
+    std::optional<std::string> announced{};
     ActionQueue<RolloutAction> actions{};
 
     [[nodiscard]] bool can_ask() const {
@@ -102,6 +106,11 @@ struct Context {
     }
     [[nodiscard]] RunCommand command(const Command& pattern, Duration timeout) const {
         return {fill_placeholders(pattern, files.candidate_path, config.target_path), timeout};
+    }
+    void announce_reload(const std::string& generation) {
+        if (config.options.hold_socket.empty() || announced == generation) return;
+        announced = generation;
+        actions.add(AnnounceReload{closing_folder_of(config.options.hold_socket), generation});
     }
     /// Records the outcome of swap(). After a failure the file may be renamed or not.
     void handle_swapped(const Outcome& outcome, const std::optional<std::string>& fingerprint) {

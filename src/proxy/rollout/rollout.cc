@@ -220,9 +220,9 @@ Result<Rendered> Rollout::State::render_attempt() {
     RenderOptions& options = context.config.options;
     options.busy_certificates = served_busy;
     Result<Rendered> rendered = source.render(context.generator, context.config);
-    if (!rendered || traffic == nullptr || !context.generator.reads_encrypted_copies)
+    if (!rendered || context.traffic == nullptr || !context.generator.reads_encrypted_copies)
         return rendered;
-    auto busy = choose_busy_certificates(source.routes, options, *traffic);
+    auto busy = choose_busy_certificates(source.routes, options, *context.traffic);
     if (busy == served_busy || context.files.target == text_fingerprint(rendered->text))
         return rendered;
     options.busy_certificates = std::move(busy);
@@ -303,6 +303,9 @@ void Rollout::State::end(Instant now, const Ended& ended) {
     context.worker_wait.reset();  // The next rollout may wait the full time again.
     const bool is_activated = ended.verdict == Verdict::Activated;
     const bool is_served = is_activated || ended.verdict == Verdict::Unchanged;
+    // The workers that a reload has replaced still accept connections, so their file stays.
+    if (!is_activated || !context.announced || context.announced == attempt.generation)
+        context.announce_reload("");
     const std::string detail = one_line(ended.detail, detail_bytes_max);
     failure = is_served ? "" : detail;
     cause = ended.verdict == Verdict::WriteFailed ? FailureCause{FailureCause::Kind::Write}
@@ -382,7 +385,7 @@ void Rollout::set_container_endpoints(std::vector<Endpoint> endpoints) {
 }
 
 void Rollout::set_traffic(const TrafficCounts* traffic) {
-    state_->traffic = traffic;
+    state_->context.traffic = traffic;
 }
 
 void Rollout::handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates) {
@@ -430,7 +433,8 @@ void Rollout::handle_counted(Instant now, const OldWorkers& workers) {
 
 void Rollout::handle_deadline(Instant now) {
     if (!state_->phase) return state_->begin_if_due(now);
-    if (now >= next_deadline()) state_->follow(now, state_->phase->handle_deadline(now));
+    if (now < next_deadline() || state_->replace_if_outdated(now)) return;
+    state_->follow(now, state_->phase->handle_deadline(now));
 }
 
 std::optional<RolloutAction> Rollout::poll_action() {

@@ -100,6 +100,13 @@ struct CountOldWorkers {
     bool reclaims_memory = false;
     friend bool operator==(const CountOldWorkers&, const CountOldWorkers&) = default;
 };
+/// Leaves only the file `generation` in the folder, or none if that is empty. The proxy's workers
+/// of that generation then ask their clients to close connections (proxy/nginx/closing.h).
+struct AnnounceReload {
+    std::string folder;
+    std::string generation{};
+    friend bool operator==(const AnnounceReload&, const AnnounceReload&) = default;
+};
 struct PrintText {
     std::string text;
     friend bool operator==(const PrintText&, const PrintText&) = default;
@@ -124,11 +131,10 @@ struct RolloutNotice {
     friend bool operator==(const RolloutNotice&, const RolloutNotice&) = default;
 };
 
-/// Every action except PrintText, RolloutNotice and RolloutEnded is answered once. One such action
-/// is in flight at a time.
+/// Every action except the last four is answered once. One such action is in flight at a time.
 using RolloutAction =
     std::variant<WriteFile, RunCommand, SwapFile, CopyFile, AskGeneration, AskRuntime,
-                 CountOldWorkers, PrintText, RolloutNotice, RolloutEnded>;
+                 CountOldWorkers, AnnounceReload, PrintText, RolloutNotice, RolloutEnded>;
 
 class Rollout {
   public:

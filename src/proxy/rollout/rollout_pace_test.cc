@@ -173,6 +173,56 @@ TEST(RolloutDebounce, drops_a_table_on_its_way_for_one_that_hurries) {
     EXPECT_EQ(stage.ended.front().revision, 3U);
 }
 
+/// Serves web(1, 10, 12) to clients that have just sent a write on a kept connection.
+class RolloutClosing : public testing::Test {
+  protected:
+    RolloutClosing() {
+        stage_.rollout().set_traffic(&traffic_);
+        stage_.settle_on(web(1, 10, 12));
+        traffic_.note_kept_write(stage_.now);
+    }
+    static RolloutConfig with_socket() {
+        RolloutConfig made = config();
+        made.options.hold_socket = "/run/hold.sock";
+        return made;
+    }
+
+    TrafficCounts traffic_{Instant{}};
+    Stage stage_{with_socket(), hosts};
+};
+
+TEST_F(RolloutClosing, tells_the_old_workers_a_second_before_the_reload) {
+    stage_.give(web(2, 10, 13));
+    stage_.run_for(seconds{1});
+    EXPECT_EQ(stage_.world.closing, "of web+b10+b11,");
+    EXPECT_EQ(stage_.rollout().reloads(), 1U);
+    stage_.run_for(milliseconds{200});
+    EXPECT_EQ(stage_.rollout().reloads(), 2U);
+    EXPECT_EQ(stage_.world.closing, "of web+b10+b11,") << "they still accept connections";
+
+    stage_.run_for(seconds{5});
+    stage_.give(web(3, 10, 12));
+    stage_.run_for(milliseconds{400});
+    EXPECT_EQ(stage_.rollout().reloads(), 3U) << "the writes have stopped";
+    EXPECT_EQ(stage_.world.closing, "") << "that generation runs again";
+}
+
+TEST_F(RolloutClosing, ends_if_the_reload_fails) {
+    stage_.world.reload_command_fails = true;
+    stage_.give(web(2, 10, 13));
+    stage_.run_for(milliseconds{1500});
+    EXPECT_EQ(stage_.verdicts(), Verdicts{Verdict::ReloadFailed});
+    EXPECT_EQ(stage_.world.closing, "");
+}
+
+TEST_F(RolloutClosing, does_not_delay_the_end_of_misrouted_requests) {
+    stage_.give(web(2, 10, 13));
+    stage_.run_for(milliseconds{300});
+    stage_.give(replaced(3));
+    stage_.run_for(milliseconds{200});
+    EXPECT_EQ(stage_.world.loaded, "begin payroll+b10,web+b11, end");
+}
+
 TEST(RolloutDebounce, is_not_stopped_by_addresses_that_change_hands_all_the_time) {
     Stage stage(config(), hosts);
     stage.settle_on(web(1, 10, 12));

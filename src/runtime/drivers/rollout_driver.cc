@@ -1,9 +1,11 @@
 #include "runtime/drivers/rollout_driver.h"
 
+#include <sys/stat.h>
 #include <sys/un.h>
 
 #include <array>
 #include <cstdio>
+#include <filesystem>
 #include <utility>
 
 #include <boost/asio/buffer.hpp>
@@ -51,6 +53,15 @@ std::string lost_edit(const std::string& path) {
                             "configure them with "
                             "tls-chain-location or certificate-directory"
                           : "set options of applications instead, or use files of your own");
+}
+
+Result<void> announce(const proxy::AnnounceReload& reload) {
+    std::error_code ignored;
+    std::filesystem::remove_all(reload.folder, ignored);
+    if (reload.generation.empty()) return {};
+    ::mkdir(reload.folder.c_str(), 0755);
+    ::chmod(reload.folder.c_str(), 0755);  // For the proxy's workers, whatever the umask is.
+    return write_file(reload.folder + "/" + reload.generation, "");
 }
 
 Result<void> print(const std::string& text) {
@@ -178,6 +189,12 @@ void RolloutDriver::perform(const proxy::RolloutAction& action) {
                    [this](const proxy::AskRuntime& question) { ask(question); },
                    [this](const proxy::CountOldWorkers& count) {
                        count_old_workers(count.reclaims_memory);
+                   },
+                   [this](const proxy::AnnounceReload& reload) {
+                       files_.run([reload] { return announce(reload); },
+                                  [this](const Result<void>& done) {
+                                      if (!done) callbacks_.noticed({done.error().message});
+                                  });
                    },
                    [this](const proxy::RolloutNotice& notice) { callbacks_.noticed(notice); },
                    [this](const proxy::PrintText& text) {

@@ -152,7 +152,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         owner.visits += agent == "scrimplb-visit"
 
-    do_GET = do_POST = do_MOVE = _answer
+    do_GET = do_POST = do_PUT = do_DELETE = do_MOVE = _answer
 
     def log_message(self, *_: Any) -> None:
         pass

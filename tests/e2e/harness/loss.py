@@ -66,15 +66,18 @@ class Evidence(NamedTuple):
     blamed: dict
     """{number of a request: upstreams that had been tried}, as far as the proxy says."""
     reloads: list
+    unannounced: list
     saw: Callable
 
 
-def account(failures, dead, proxy, since, saw):
+def account(failures, dead, proxy, since, saw, unannounced=None):
     """(idempotent, {why: how many}, unaccounted), as a Row has them: `dead` are the backends that died,
     `since` the length of proxy.failed_requests() before, `saw` tells which host got the POST of a
-    number."""
+    number. `unannounced` has the moments of the reloads that were not announced; by default, any
+    may not have been."""
+    reloads = proxy.reload_moments()
     evidence = Evidence(dead, blamed_upstreams(proxy.failed_requests()[since:]),
-                        proxy.reload_moments(), saw)
+                        reloads, reloads if unannounced is None else unannounced, saw)
     idempotent, causes, unaccounted = [], {}, []
     for failure in failures:
         why = next((why for cause in CAUSES[proxy.generator] if (why := cause(failure, evidence))), None)
@@ -104,22 +107,21 @@ def _end_of_old_worker(failure, evidence):
 
 
 def _end_of_kept_connection(failure, evidence):
-    """nginx before 1.27.4 (keepalive_min_timeout) ends idle connections with the worker, maybe in
-    the moment at which the client sends on one. It got no byte of an answer and may repeat what
-    RFC 9110 lets it; browsers and curl repeat a POST as well."""
-    if _crossed_an_end(failure, evidence) and not evidence.saw(failure.number):
+    """nginx before 1.27.4 ends idle connections with the worker, maybe in the moment at which the
+    client sends on one. The balancer prevents that by announcing a reload, unless it is urgent."""
+    if _crossed_an_end(failure, evidence.unannounced) and not evidence.saw(failure.number):
         return (f"over {failure.protocol}, on kept connections that nginx ended when it was "
-                "reloaded; no host got them")
+                "reloaded unannounced; no host got them")
     return None
 
 
-def _crossed_an_end(failure, evidence):
+def _crossed_an_end(failure, reloads):
     return failure.kept and failure.kind != "talk" and not failure.begun and not failure.backend \
-        and not failure.reason[:3].isdigit() and _at_a_reload(failure, evidence)
+        and not failure.reason[:3].isdigit() and _at_a_reload(failure, reloads)
 
 
-def _at_a_reload(failure, evidence):
-    return any(0 <= failure.ended - moment <= SLACK for moment in evidence.reloads)
+def _at_a_reload(failure, reloads):
+    return any(0 <= failure.ended - moment <= SLACK for moment in reloads)
 
 
 # What Caddy 2.6 does not promise (docs/caddy.md).
@@ -128,13 +130,14 @@ CLOSED_TALKS = NotPromised("WebSockets that a load closed")
 
 
 def _closed_talk(failure, evidence):
-    return CLOSED_TALKS if failure.kind == "talk" and _at_a_reload(failure, evidence) else None
+    return CLOSED_TALKS if failure.kind == "talk" and _at_a_reload(failure, evidence.reloads) else None
 
 
 def _crossed_a_load(failure, evidence):
     """As with nginx; but Go looks whether a connection is idle and closes it in two steps, and a host may
     get what comes between them."""
-    if failure.protocol == "h1" and not failure.idempotent and _crossed_an_end(failure, evidence):
+    if failure.protocol == "h1" and not failure.idempotent and _crossed_an_end(
+            failure, evidence.reloads):
         return NotPromised("POSTs on kept connections that a load closed")
     return None
 
@@ -155,7 +158,7 @@ def _met_one_that_is_gone(failure):
 
 def _ended_tries(failure, evidence):
     """The tries for another host end with the configuration that they began in."""
-    if _met_one_that_is_gone(failure) and _at_a_reload(failure, evidence) and _is_one_gone(
+    if _met_one_that_is_gone(failure) and _at_a_reload(failure, evidence.reloads) and _is_one_gone(
             failure, evidence.dead):
         return NotPromised("503: met a host that had died, and a load ended the tries for another")
     return None

@@ -68,6 +68,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.read_body()
         self.close_connection = True
 
+    def serve_broken(self) -> None:
+        """Begins a response that no proxy accepts."""
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Le\0")
+        self.close_connection = True
+
     def serve_error(self) -> None:
         """/error/STATUS/…"""
         self.read_body()

@@ -24,6 +24,8 @@ class TrafficCase(ClusterCase):
 
     load = {"rate": 1000}
     quiet = 3
+    unannounced = None
+    """As in loss.account."""
     maxDiff = None
 
     def setUp(self):
@@ -54,7 +56,8 @@ class TrafficCase(ClusterCase):
             seconds = time.monotonic() - began
             traffic.mark("after")
             time.sleep(self.quiet)
-        said = loss.account(traffic.failures, self.dead, self.nginx, failed_before, self.hosts.saw)
+        said = loss.account(traffic.failures, self.dead, self.nginx, failed_before, self.hosts.saw,
+                            self.unannounced)
         self.rows.append(loss.Row(
             event, times, seconds, traffic.sent, *said, traffic.report["Resent"],
             traffic.report["TalksMoved"], traffic.phase("quiet"), traffic.phase("during"),
