@@ -112,6 +112,10 @@ std::span<const Generator> generators() {
                   .packaged_stream_target = "scrimplb.stream",
                   .confuses_underscores = true,
                   .marks_long_lived = true,
+                  .misreads_early_hints =
+                      [](const RenderOptions& options) {
+                          return nginx_version(options) < nginx_with_early_hints;
+                      },
                   .cache_files = nginx_cache_files},
     };
     return rows;

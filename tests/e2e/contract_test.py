@@ -183,7 +183,7 @@ class Contract(RequestCase):
     def probe_early_hints(self):
         """The first answer is no end of the second, nor of the connection."""
         if ENGINE == "nginx" and nginx.version() < (1, 29):
-            return
+            return  # See early_hints_test.py.
         self.server.answers["/hints"] = (b"HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\n\r\n"
                                          b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ndone")
         with self.secure() as connection:

@@ -80,6 +80,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       traffic_(loop, config, rollout.options, [this](const auto& instance, const auto& outcomes) {
           routes_.outliers().handle_requests(instance, outcomes);
           listeners_.requests(instance, outcomes);
+          if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
       }) {}
 
 RegistryDriver::Hooks Balancer::registry_hooks() {

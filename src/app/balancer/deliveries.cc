@@ -54,7 +54,10 @@ service::Delivery Deliveries::delivery(std::optional<std::uint64_t> first) const
     if (routes_.start().awaits_operator())
         return {service::Delivery::State::Stuck, admin::lost_guards_problem({}, true)};
     const service::Delivery by_proxy = served_tables_.of_table(first, proxy_condition());
-    return by_proxy.is_served() ? rule_store_.delivery() : by_proxy;
+    if (!by_proxy.is_served()) return by_proxy;
+    if (proxy_.awaits_relay())
+        return service::pending_delivery("The proxy is preparing to remove Early Hints.");
+    return rule_store_.delivery();
 }
 
 service::DeliveryReader Deliveries::watch() {

@@ -8,6 +8,7 @@
 #include "base/strings.h"
 #include "proxy/engines.h"
 #include "proxy/generator/boot_text.h"
+#include "proxy/generator/early_hints.h"
 #include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
 #include "service/routing/guards.h"
@@ -22,6 +23,12 @@ std::set<std::string> container_applications(const Config& config) {
         for (const std::string& name : container.applications) names.insert(lower(name));
     }
     return names;
+}
+
+std::string relay_folder(const proxy::Generator& generator, const proxy::RenderOptions& options) {
+    const bool is_needed = generator.misreads_early_hints != nullptr &&
+                           generator.misreads_early_hints(options) && !options.hold_socket.empty();
+    return is_needed ? options.hold_socket + std::string(proxy::relay_folder_suffix) : "";
 }
 
 /// See ReloadWatch.
@@ -68,6 +75,7 @@ ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
            .installed_path = rollout.installed_path,
            .reclaim_memory = [proxy = ProxyFiles(config)] { return proxy.reclaim_memory(); }}),
       reloads_(loop, proxy_files_, look_after_reloads(config)),
+      relay_(loop, relay_folder(generator_, rollout.options)),
       cache_space_(loop, proxy_files_,
                    generator_.cache_files == nullptr ? proxy::CacheFiles()
                                                      : generator_.cache_files(rollout.options)),
@@ -102,6 +110,7 @@ void ProxyDriver::roll_out() {
     container_endpoints_ = proxy::container_endpoints(
         registry_.table(), own_name_, container_applications_, container_endpoints_);
     rollout_.set_container_endpoints(container_endpoints_);
+    rollout_.set_relayed(relay_.backends());
     driver_.handle_shared_table(registry_.shared_table());
     cache_space_.handle_table(registry_.table());
     const std::string cache_proxies = proxy::generator_names(
@@ -111,6 +120,12 @@ void ProxyDriver::roll_out() {
     for (const Problem& each : weakened_) {
         if (std::ranges::find(told, each) == told.end()) budget_.warning(each.text());
     }
+}
+
+void ProxyDriver::handle_early_hints(const Endpoint& backend) {
+    if (!relay_.add(backend, registry_.table()) || !has_table_) return;
+    relay_served_at_ = never;
+    roll_out();
 }
 
 std::string ProxyDriver::name() const {
@@ -182,6 +197,10 @@ void ProxyDriver::handle_ended(const proxy::RolloutEnded& end) {
     }
     if (std::exchange(reloads_seen_, rollout_.reloads()) != rollout_.reloads())
         reloads_.handle_reload();
+    if (relay_served_at_ == never && rollout_.options().relayed == relay_.backends()) {
+        const bool has_reloaded = end.verdict == proxy::Verdict::Activated;
+        relay_served_at_ = has_reloaded ? runtime::now() + proxy::old_workers_accept : Instant{};
+    }
     hooks_.ended(end, is_accepted);
     log_.write(end, figures, is_accepted);
 }

@@ -13,6 +13,7 @@
 
 #include "app/balancer/cache_space_watch.h"
 #include "app/balancer/foreign_site_watch.h"
+#include "app/balancer/hint_relay.h"
 #include "app/balancer/proxy_watch.h"
 #include "app/balancer/rollout_log.h"
 #include "app/balancer/rollout_setup.h"
@@ -54,6 +55,10 @@ class ProxyDriver {
     void set_traffic(const proxy::TrafficCounts* traffic) { rollout_.set_traffic(traffic); }
     /// Hands the registry's table to the proxy.
     void roll_out();
+    /// Call when a backend has sent status 103.
+    void handle_early_hints(const Endpoint& backend);
+    /// Whether visitors may still reach such a backend without the relay that the proxy needs.
+    [[nodiscard]] bool awaits_relay() const { return runtime::now() < relay_served_at_; }
     void pin(const std::string& name, const std::string& text) { driver_.handle_pin(name, text); }
     void unpin() { driver_.handle_unpin(); }
     /// Checks the applications that are left out again.
@@ -116,6 +121,8 @@ class ProxyDriver {
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
     ReloadWatch reloads_;
+    HintRelay relay_;
+    Instant relay_served_at_{};
     CacheSpaceWatch cache_space_;
     ForeignSiteWatch foreign_;
     StoppedProxyCheck stopped_check_;

@@ -80,6 +80,7 @@ void VisitDriver::ask_backend(const admin::DueVisit& due) {
 void VisitDriver::request(const service::InstanceKey& instance, const admin::SiteVisit& visit) {
     const auto done = [this, instance, next = visit](const service::CheckOutcome& outcome) mutable {
         const auto ended = runs_.extract(instance);  // It owns this function.
+        if (outcome.has_early_hints) parts_.sent_early_hints(instance.second);
         const std::optional<admin::VisitResult> result = next.handle_outcome(outcome);
         result ? finish(instance, *result) : request(instance, next);
     };

@@ -31,6 +31,7 @@ class VisitDriver {
         const admin::OpenAlerts& alerted;
         std::function<void()> baseline_changed;
         std::function<void()> evidence_changed;
+        std::function<void(const Endpoint&)> sent_early_hints;
     };
     explicit VisitDriver(Parts parts);
 

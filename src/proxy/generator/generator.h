@@ -116,6 +116,8 @@ struct RenderOptions {
     /// The upstreams that are containers on this machine, sorted. Generators ignore this list; see
     /// proxy/generator/boot_text.h.
     std::vector<Endpoint> container_endpoints = {};
+    /// The upstreams that the proxy reaches through the node (proxy/generator/early_hints.h).
+    std::vector<Endpoint> relayed = {};
     /// True if nginx verifies backends against the directory of backend_ca_path, instead of the
     /// file itself. See proxy/generator/backend_trust.h.
     bool uses_ca_directory = false;
@@ -280,6 +282,8 @@ struct Generator {
     bool confuses_underscores = false;
     /// The proxy enables TCP keepalive only towards the backends of WebSockets and event streams.
     bool marks_long_lived = false;
+    /// Whether the proxy needs RenderOptions::relayed. Null means no.
+    bool (*misreads_early_hints)(const RenderOptions&) = nullptr;
     /// Null unless the text implements Route::cache.
     CacheFiles (*cache_files)(const RenderOptions&) = nullptr;
 };

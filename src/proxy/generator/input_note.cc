@@ -220,9 +220,10 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
     if (key == "page") return read_page(value, options);
     if (key == "version") return read_number(value, options.proxy_version);
     if (key == "capacity") return read_number(value, options.request_capacity);
-    if (key == "container") {
+    if (key == "container" || key == "relayed") {
         const auto endpoint = parse_endpoint(value);
-        if (endpoint) options.container_endpoints.push_back(*endpoint);
+        auto& list = key == "relayed" ? options.relayed : options.container_endpoints;
+        if (endpoint) list.push_back(*endpoint);
         return endpoint.has_value();
     }
     if (key == "traffic-group") return read_number(value, options.traffic_group);
@@ -297,6 +298,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     add("learned ", options.learned);
     if (options.request_capacity != 0) add("capacity ", std::to_string(options.request_capacity));
     for (const Endpoint& each : options.container_endpoints) add("container ", each.text());
+    for (const Endpoint& each : options.relayed) add("relayed ", each.text());
     if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
     if (options.uses_ca_directory) add("ca-directory", "");
@@ -353,6 +355,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     options.request_capacity = 0;
     options.uses_ca_directory = false;
     options.container_endpoints.clear();
+    options.relayed.clear();
     while (!text.empty()) {
         std::string_view line = take_line(text);
         const bool is_marked = skip(line, input_mark);

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/early_hints.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -91,9 +92,12 @@ std::string max_conns_parameter(std::size_t connections_max, std::size_t servers
 }
 
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
-                  int failures_max) {
-    text.line(fmt::format("server {}{} max_fails={} fail_timeout=1s;", server.endpoint.text(),
-                          parameters, failures_max));
+                  int failures_max, const RenderOptions* relaying) {
+    std::string address = server.endpoint.text();
+    if (relaying != nullptr && std::ranges::count(relaying->relayed, server.endpoint) > 0)
+        address = fmt::format("unix:{}{}{}", relaying->hold_socket, relay_folder_suffix, address);
+    text.line(fmt::format("server {}{} max_fails={} fail_timeout=1s;", address, parameters,
+                          failures_max));
 }
 
 void write_keepalive(Text& text, const service::Application& application, std::size_t servers,
@@ -128,7 +132,7 @@ void write_servers(Text& text, service::Balance balance, std::span<const service
                max_conns_parameter(policy.connections_max, (has_backups ? 2 : 1) * servers.size());
     };
     for (const auto& server : servers)
-        write_server(text, server, parameters_of(server), policy.failures_max);
+        write_server(text, server, parameters_of(server), policy.failures_max, policy.relaying);
     if (!has_backups) return;
     for (const auto& server : servers)
         write_server(text, server, " backup" + parameters_of(server), 0);

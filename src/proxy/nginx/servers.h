@@ -40,6 +40,7 @@ struct ServerPolicy {
     std::size_t connections_max = 0;
     /// `least_conn` would count idle WebSockets as running requests, so it is not the default.
     bool includes_long_lived = false;
+    const RenderOptions* relaying = nullptr;  ///< See write_server().
 };
 
 /// Returns the policy for the first try of an HTTP request.
@@ -52,9 +53,15 @@ void write_servers(Text& text, service::Balance balance, std::span<const service
 /// The same for the upstreams of a route, or for its socket.
 void write_backends(Text& text, const service::Route& route, const ServerPolicy& policy);
 
-/// Writes one line; `parameters` begin with a space.
+/// Writes one line; `parameters` begin with a space. With `relaying`, a server that is among
+/// RenderOptions::relayed gets the address of its relay.
 void write_server(Text& text, const service::Upstream& server, std::string_view parameters,
-                  int failures_max);
+                  int failures_max, const RenderOptions* relaying = nullptr);
+/// Returns the argument `relaying` for the first try of the application's requests.
+[[nodiscard]] inline const RenderOptions* relaying_for(const service::Application& application,
+                                                       const RenderOptions& options) {
+    return application.protocol == service::Protocol::Http ? &options : nullptr;
+}
 /// Returns the parameter that gives one of `servers` its part of `connections_max`, unless that is
 /// 0.
 [[nodiscard]] std::string max_conns_parameter(std::size_t connections_max, std::size_t servers);

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "proxy/generator/early_hints.h"
 #include "proxy/generator/traffic.h"
 #include "proxy/nginx/loopback.h"
 #include "proxy/nginx/servers.h"
@@ -84,7 +85,9 @@ class NginxTrafficReader final : public TrafficReader {
         const std::string_view cache = take_value(text, " ");
         std::optional<double> latency;
         while (!endpoints.empty()) {
-            const std::string_view endpoint = take_attempt(endpoints);
+            std::string_view endpoint = take_attempt(endpoints);
+            if (endpoint.find(relay_folder_suffix) != std::string_view::npos)
+                take_value(endpoint, relay_folder_suffix);
             latency = number_of<double>(take_attempt(latencies));
             const std::string_view attempt = take_attempt(statuses);
             if (!is_backend_address(endpoint)) continue;

@@ -36,12 +36,13 @@ void write_login_upstream(Text& text, const std::string& name, const service::Ro
 }
 
 void write_first_try_upstream(Text& text, const service::RoutingTable& table,
-                              const service::Route& route, const std::string& name,
-                              std::string_view zone) {
+                              const RenderOptions& options, const service::Route& route,
+                              const std::string& name, std::string_view zone) {
     text.open("upstream " + name);
     text.line(zone);
     ServerPolicy policy = first_try_policy(*route.application.options);
     policy.includes_long_lived = !separates_long_lived(table);
+    policy.relaying = relaying_for(route.application, options);
     write_backends(text, route, policy);
     write_keepalive(text, route.application, route.upstreams.size(), table.routes.size());
     text.close();
@@ -93,7 +94,7 @@ void write_upstreams(Text& text, const service::RoutingTable& table, const Rende
             text.line(fmt::format("{}{} {}", nginx_shared_upstream_mark, names[i], names[owner]));
             continue;
         }
-        write_first_try_upstream(text, table, route, names[i],
+        write_first_try_upstream(text, table, options, route, names[i],
                                  std::exchange(zone, "zone scrimp_upstreams;"));
         if (forwards_http(application)) forwarding.push_back(i);
         if (!is_sticky(application)) continue;

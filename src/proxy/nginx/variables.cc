@@ -374,15 +374,16 @@ void write_sticky(Text& text, const RenderOptions& options, const NginxSticky& n
     for (std::size_t i = 0; i < upstreams.size(); ++i) {
         const std::size_t servers = std::min(upstreams.size(), 1 + stand_ins);
         // No server is skipped, or one client's failed requests would move the other clients.
-        const auto write_own_and_stand_ins = [&](const std::string& parameters) {
+        const auto write_own_and_stand_ins = [&](const std::string& parameters,
+                                                 const RenderOptions* relaying = nullptr) {
             for (std::size_t j = 0; j < servers; ++j) {
                 write_server(text, upstreams[(i + j) % upstreams.size()],
-                             (j == 0 ? "" : " backup") + parameters, 0);
+                             (j == 0 ? "" : " backup") + parameters, 0, relaying);
             }
         };
         text.open(fmt::format("upstream {}", upstream_of_one(names, i)));
         text.line("zone scrimp_upstreams;");
-        write_own_and_stand_ins("");
+        write_own_and_stand_ins("", relaying_for(route.application, options));
         write_keepalive(text, route.application, servers);
         text.close();
         write_long_lived_upstream(text, options, upstream_of_one(names, i),

@@ -105,11 +105,11 @@ struct Rollout::State {
     bool is_urgent = false;
     bool has_replaced = false;  ///< An attempt was dropped for a newer table since the last end.
     AwayDomains away{};
-    const TrafficCounts* traffic = nullptr;
     std::set<std::string> served_busy{};  ///< The busy certificates of the last table served.
     std::vector<service::Domain> foreign{};
     std::uint32_t request_capacity = context.config.options.request_capacity;
     CaDirectory ca_directory{};
+    std::vector<Endpoint> relayed{};
     std::vector<Endpoint> container_endpoints{};  ///< Those of `table`.
     std::optional<std::string> printed{};         ///< Fingerprint of the last PrintText.
     std::uint64_t begun_revision = 0;             ///< Of the last table whose rollout began.
@@ -201,6 +201,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     RenderOptions& options = context.config.options;
     source.certificates = options.certificates;
     options.foreign = foreign;
+    options.relayed = relayed;
     options.request_capacity = request_capacity;
     options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
     if (source.table == table) options.container_endpoints = container_endpoints;
@@ -378,6 +379,10 @@ void Rollout::set_request_capacity(std::uint32_t capacity) {
 
 void Rollout::set_ca_directory(CaDirectory directory) {
     state_->ca_directory = std::move(directory);
+}
+
+void Rollout::set_relayed(std::vector<Endpoint> upstreams) {
+    state_->relayed = std::move(upstreams);
 }
 
 void Rollout::set_container_endpoints(std::vector<Endpoint> endpoints) {

@@ -156,10 +156,13 @@ class Rollout {
     void set_request_capacity(std::uint32_t capacity);
     /// Decides RenderOptions::uses_ca_directory, from the next rollout on.
     void set_ca_directory(CaDirectory directory);
+    /// Sets RenderOptions::relayed for the next rollout.
+    void set_relayed(std::vector<Endpoint> upstreams);
     /// Sets RenderOptions::container_endpoints for the next table.
     void set_container_endpoints(std::vector<Endpoint> endpoints);
-    /// Chooses RenderOptions::busy_certificates by these counts, whenever a text changes for
-    /// another reason. They must outlive their use here. Null leaves the choice as it is.
+    /// These counts decide whether a reload is announced, and choose
+    /// RenderOptions::busy_certificates whenever a text changes for another reason. They must
+    /// outlive their use here. Null leaves the choice as it is.
     void set_traffic(const TrafficCounts* traffic);
     /// Renders the same table with these certificates from now on.
     void handle_certificates(Instant now, std::shared_ptr<const Certificates> certificates);

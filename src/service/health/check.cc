@@ -126,6 +126,7 @@ std::optional<CheckOutcome> judge_check_answer(const Check& check, std::string_v
     std::optional<CheckOutcome> outcome =
         check.kind == CheckKind::Http ? judge_http(check, received) : judge_grpc_health(received);
     if (!outcome && received.size() >= check_answer_bytes_max) return mismatch("it does not end");
+    if (outcome) outcome->has_early_hints = received.starts_with("HTTP/1.1 103");
     return outcome;
 }
 

@@ -86,6 +86,7 @@ struct CheckOutcome {
     bool hindered = false;
     std::string loopback{};  ///< The address, if Check::accepts_loopback has applied.
     std::string head{};      ///< The status line and the headers, if Check::keeps_head is set.
+    bool has_early_hints = false;  ///< Status 103 came first. It is known only without TLS.
     /// Returns the HTTP status in `head`, or 0.
     [[nodiscard]] int status() const;
     friend bool operator==(const CheckOutcome&, const CheckOutcome&) = default;

@@ -35,6 +35,7 @@ struct RequestOutcomes {
     std::uint64_t unanswered = 0;  ///< Timed out, abandoned by the client, or still waiting.
     bool is_sample = false;        ///< The proxy reports each failure, and few of the others.
     std::uint64_t pages = 0;       ///< Those of `answered` that are neither redirects nor errors.
+    bool has_early_hints = false;  ///< The proxy has taken status 103 for the final one.
 };
 
 enum class ProbeStep : std::uint8_t { Connection, Handshake, Answer };

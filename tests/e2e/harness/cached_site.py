@@ -45,6 +45,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         site.is_running.wait()
         if "hangs" in query:
             return site.ends_streams.wait()
+        if site.sends_hints(self.path):
+            self.wfile.write(b"HTTP/1.1 103 Early Hints\r\nLink: </a.css>; rel=preload\r\n\r\n")
         time.sleep(float(query.get("delay", [0])[0]))
         status = site.status or int(query.get("status", [200])[0])
         if status == 200 and self.headers.get("If-None-Match") == f'"{site.version}"':
@@ -87,6 +89,7 @@ class Blog:
     def __init__(self, address, version):
         self.address, self.port, self.version, self.status = address, 0, version, 0
         self.requests, self.connections = [], []
+        self.sends_hints = lambda path: "hints" in path
         self.headers = []  # With `status`, they replace those of the query.
         self.is_running, self.ends_streams = threading.Event(), threading.Event()
         self.is_running.set()
@@ -113,8 +116,13 @@ class Blog:
 
 class CachedSiteCase(ClusterCase):
     def serve(self, **options):
+        self.cluster.start_balancer()
+        self.add_blog(**options)
+        wait_until(lambda: self.get("/").status == 200, 20, "the blog is served")
+        self.cluster.wait_quiet(0.5)
+
+    def add_blog(self, **options):
         cluster = self.cluster
-        cluster.start_balancer()
         self.backend = Node("b1", cluster.directory, cluster.node_config("b1"))
         self.site_file = pathlib.Path(cluster.directory, "applications.d", "blog.json")
         self.site_file.parent.mkdir()
@@ -124,8 +132,6 @@ class CachedSiteCase(ClusterCase):
         self.announce(**options)
         self.backend.start()
         self.addCleanup(lambda: self.backend.alive and self.backend.kill())
-        wait_until(lambda: self.get("/").status == 200, 20, "the blog is served")
-        cluster.wait_quiet(0.5)
 
     def start_blog(self, version):
         blog = Blog(self.backend.address, version)
