@@ -7,6 +7,7 @@
 #include "helpers/http.h"
 #include "service/health/check.h"
 #include "service/health/fetch_requests.h"
+#include "service/health/visitor_request.h"
 #include "text/json_writer.h"
 
 namespace scrimp::helpers {
@@ -57,6 +58,7 @@ Result<std::string> make_check(std::string_view request) {
                                        .connect_timeout = timeout + time_beyond});
     if (const std::string& error = client.certificate_error(); !error.empty())
         return fail(std::string(service::reason::untrusted) + ": " + error);
+    if (client.got_nothing()) return fail(std::string(service::closed_without_response));
     if (!response) return tl::unexpected(response.error());
     std::string head = "HTTP/1.1 " + std::to_string(response->status) + "\r\n";
     for (const auto& [name, value] : response->headers) {

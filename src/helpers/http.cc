@@ -279,6 +279,7 @@ struct HttpClient::State {
     Steady::time_point end;
     Easy easy{};
     bool connected = false;
+    bool got_nothing = false;
     bool has_timeout_key = false;
     std::string certificate_error{};
 };
@@ -308,12 +309,16 @@ const std::string& HttpClient::certificate_error() const {
     return state_->certificate_error;
 }
 
+bool HttpClient::got_nothing() const {
+    return state_->got_nothing;
+}
+
 bool HttpClient::connected() const {
     return state_->connected;
 }
 
 Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
-    state_->connected = false;
+    state_->connected = state_->got_nothing = false;
     const Duration left = remaining();
     if (left <= Duration::zero()) {
         return fail("no time was left to ask " + site_of(request.url) +
@@ -367,6 +372,7 @@ Result<HttpResponse> HttpClient::send(const HttpRequest& request) {
     long local_port = 0;
     (void)curl_easy_getinfo(curl, CURLINFO_LOCAL_PORT, &local_port);
     state_->connected = local_port > 0;
+    state_->got_nothing = code == CURLE_GOT_NOTHING;
     state_->certificate_error = code == CURLE_PEER_FAILED_VERIFICATION ? detail.data() : "";
     if (reception.too_large) {
         return fail("the answer of " + site_of(request.url) + " is larger than " +

@@ -105,6 +105,9 @@ class HttpClient {
     /// Whether the last send() got as far as a connection, however it ended.
     [[nodiscard]] bool connected() const;
 
+    /// Whether the server closed the connection of the last send() without sending a response.
+    [[nodiscard]] bool got_nothing() const;
+
     /// Why the last send() rejected the server's certificate. Empty if it did not.
     [[nodiscard]] const std::string& certificate_error() const;
 

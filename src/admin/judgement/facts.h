@@ -39,6 +39,8 @@ struct VisitorEvidence {
     bool visitors_get_pages = false;
     bool visit_gets_page = false;  ///< The balancer's own visit.
     Problem visit_problem{};
+    /// It serves visitors, but has never responded to GET. A crawler's errors are therefore normal.
+    bool speaks_only_websocket = false;
     friend bool operator==(const VisitorEvidence&, const VisitorEvidence&) = default;
 
     [[nodiscard]] bool has_pages() const { return visitors_get_pages || visit_gets_page; }

@@ -196,7 +196,8 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     const bool has_pages = site.has_visitors || verdict == VisitorVerdict::VisitPage;
     const Problem visit = visit_problem(route);
     const bool has_failures =
-        fails_often(route.traffic) || std::ranges::any_of(route.upstreams, fails_alone);
+        !expects_errors(route) &&
+        (fails_often(route.traffic) || std::ranges::any_of(route.upstreams, fails_alone));
     const bool is_starting = !pool.is_served_well && pool.initial != nullptr;
     // A failover explains the faults of the primary. A standby that is down is less urgent.
     const bool reports_standby =
@@ -353,7 +354,8 @@ std::vector<Site> judge_routed_sites(const Situation& situation) {
 }
 
 std::string_view word_of(const UpstreamRow& upstream) {
-    const bool fails = upstream.state == Availability::Healthy && fails_now(upstream.traffic);
+    const bool fails = upstream.state == Availability::Healthy && fails_now(upstream.traffic) &&
+                       !upstream.evidence.speaks_only_websocket;
     return fails ? upstream_fails : service::name_of(upstream.state);
 }
 

@@ -55,6 +55,12 @@ Problem proxy_errors_problem(const Situation& situation, const RouteRow& route) 
 
 }  // namespace
 
+bool expects_errors(const RouteRow& route) {
+    return std::ranges::any_of(route.upstreams, [](const UpstreamRow& each) {
+        return each.evidence.speaks_only_websocket;
+    });
+}
+
 bool fails_now(const std::optional<proxy::TrafficFigures>& traffic) {
     return failing_share(traffic) >= all_share && !traffic->ended_well;
 }
@@ -69,6 +75,7 @@ VisitorVerdict judge_visitors(const RouteRow& route) {
                                    [fact](const UpstreamRow& each) { return each.evidence.*fact; });
     };
     if (any(&VisitorEvidence::visitors_get_pages)) return VisitorVerdict::Pages;
+    if (expects_errors(route)) return VisitorVerdict::Unknown;
     // The cache hides the errors of a site's backends from its visitors.
     const auto may_respond = [](const UpstreamRow& each) {
         return each.in_rotation && !fails_now(each.traffic);

@@ -13,6 +13,9 @@ enum class VisitorVerdict : std::uint8_t { Unknown, Pages, VisitPage, Errors, Vi
 
 [[nodiscard]] VisitorVerdict judge_visitors(const RouteRow& route);
 
+/// Returns true if failed requests are normal, because the backends speak only WebSocket.
+[[nodiscard]] bool expects_errors(const RouteRow& route);
+
 /// Whether nearly all requests of the last minute failed, and still do.
 [[nodiscard]] bool fails_now(const std::optional<proxy::TrafficFigures>& traffic);
 /// Whether a notable share of the requests of the last minute failed.

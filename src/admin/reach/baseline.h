@@ -22,6 +22,7 @@ class Baseline {
                 const std::string& detail = "");
     /// Returns the detail of the latest success, or null if there was none.
     [[nodiscard]] const std::string* find(const std::string& key) const;
+    void forget(const std::string& key) { has_changed_ |= entries_.erase(key) > 0; }
     /// Forgets the checks that have not run for a day, such as those of removed sites.
     void expire(Instant now);
     /// Returns true once if the text should be stored. Changed details cause at most one write an

@@ -40,7 +40,6 @@ std::string_view first_path_of(const service::Application& application) {
 std::optional<SiteVisit> SiteVisit::begin(const service::RoutingTable& table,
                                           const service::InstanceKey& instance,
                                           const proxy::RenderOptions& web) {
-    // A path with its own options is not visited, because a request for it may have an effect.
     const service::Application* front = nullptr;
     for (const service::Route& route : table.routes) {
         if (equal_but_for_case(route.application.name.text(), instance.first) &&
@@ -50,14 +49,16 @@ std::optional<SiteVisit> SiteVisit::begin(const service::RoutingTable& table,
              first_path_of(route.application).size() < first_path_of(*front).size()))
             front = &route.application;
     }
-    if (front == nullptr || !service::visitor_request(*front, visit_user_agent))
+    if (front == nullptr || !service::uses_port(*front->options) ||
+        !service::allows_unasked_request(*front) ||
+        !service::visitor_request(*front, visit_user_agent))
         return std::nullopt;
     SiteVisit visit(*front);
     const auto exact = std::ranges::find_if(
         front->domains, [](const service::Domain& each) { return !each.text().starts_with('*'); });
     visit.host_ = exact == front->domains.end() ? "any" + front->domains.front().text().substr(1)
                                                 : exact->text();
-    visit.path_ = service::paths_of(*front).front();
+    visit.path_ = service::serves_front_page(*front) ? "/" : service::paths_of(*front).front();
     visit.has_tls_ = !service::is_plain(*front, web.http_port);
     visit.upgrades_http_ = visit.has_tls_ && front->listen_port == web.https_port;
     visit.public_port_ = visit.upgrades_http_ && web.public_https_port != 0 ? web.public_https_port
@@ -65,6 +66,10 @@ std::optional<SiteVisit> SiteVisit::begin(const service::RoutingTable& table,
     visit.ca_file_ = web.backend_ca_path;
     visit.note_other_routes(table, web.http_port);
     visit.first_url_ = visit.url();
+    if (!service::serves_front_page(*front)) {
+        visit.path_ = "/";
+        return visit;
+    }
     for (std::size_t hops = 0; const auto location = visit.proxy_redirect(); ++hops) {
         if (hops == visit_redirects_max || !visit.move_to(*location)) return std::nullopt;
     }
@@ -100,17 +105,15 @@ std::string SiteVisit::cookie_header() const {
     return header;
 }
 
-std::string_view SiteVisit::stripped_prefix() const {
-    return application_.options->strip_prefix == true ? first_path_of(application_) : "";
+VisitResult SiteVisit::result(VisitResult::Kind kind, int status) const {
+    return {kind, status, first_url_, service::serves_front_page(application_)};
 }
 
 service::Check SiteVisit::request() const {
     service::Application site = application_;
     if (const auto domain = service::Domain::parse(host_)) site.domains = {*domain};
     service::Check check = service::visitor_request(site, visit_user_agent, ca_file_).value();
-    check.path =
-        path_.starts_with(stripped_prefix()) ? path_.substr(stripped_prefix().size()) : path_;
-    if (!check.path.starts_with('/')) check.path.insert(0, "/");
+    check.path = path_;
     check.headers.push_back({"Accept", "text/html,*/*;q=0.8"});
     if (!cookies_.empty()) check.headers.push_back({"Cookie", cookie_header()});
     check.statuses = {{200, 599}};
@@ -121,17 +124,17 @@ service::Check SiteVisit::request() const {
 }
 
 std::optional<VisitResult> SiteVisit::handle_outcome(const service::CheckOutcome& outcome) {
-    std::optional<VisitResult> result = follow(outcome);
+    std::optional<VisitResult> last = follow(outcome);
     // The visit lacks the identity headers that the proxy adds for a real visitor.
     const service::Options& options = *application_.options;
-    if (result && (options.forward_auth || !options.client_ca.empty()) &&
-        (result->status == 403 || result->kind == VisitResult::Kind::RedirectLoop))
-        return VisitResult{VisitResult::Kind::Response, 401, first_url_};
-    return result;
+    if (last && (options.forward_auth || !options.client_ca.empty()) &&
+        (last->status == 403 || last->kind == VisitResult::Kind::RedirectLoop))
+        return result(VisitResult::Kind::Response, 401);
+    return last;
 }
 
 std::optional<VisitResult> SiteVisit::follow(const service::CheckOutcome& outcome) {
-    if (!outcome.well) return VisitResult{kind_of_failure(outcome), 0, first_url_};
+    if (!outcome.well) return result(kind_of_failure(outcome), 0);
     seen_.insert(url() + " " + cookie_header());
     std::string_view head = outcome.head;
     std::string_view status_line = take_line(head);
@@ -150,19 +153,15 @@ std::optional<VisitResult> SiteVisit::follow(const service::CheckOutcome& outcom
             cookies_[key] = cookie;
         }
     }
-    VisitResult last{VisitResult::Kind::Response, status, first_url_};
-    if (!location) return last;
-    if (location->starts_with('/') && !location->starts_with("//") &&
-        !location->starts_with(stripped_prefix()))
-        location->insert(0, stripped_prefix());
+    VisitResult last = result(VisitResult::Kind::Response, status);
+    if (!location || !last.is_front_page) return last;
     for (std::size_t hops = seen_.size(); location; location = proxy_redirect()) {
-        if (++hops > visit_redirects_max)
-            return VisitResult{VisitResult::Kind::RedirectLoop, status, first_url_};
+        if (++hops > visit_redirects_max) return result(VisitResult::Kind::RedirectLoop, status);
         if (!move_to(*location)) return last;
     }
     // An application may change its session before it redirects to a URL for the second time.
     if (seen_.count(url() + " " + cookie_header()) < 2) return std::nullopt;
-    return VisitResult{VisitResult::Kind::RedirectLoop, status, first_url_};
+    return result(VisitResult::Kind::RedirectLoop, status);
 }
 
 bool SiteVisit::has_host(const std::string& host) const {

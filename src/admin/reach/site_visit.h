@@ -3,6 +3,8 @@
 // The requests go directly to one backend, so they pass no guard, and the proxy neither counts nor
 // limits them. The redirects that the proxy would add are applied here. The visit ends at a
 // redirect to a URL that this route does not serve.
+//
+// A site that is limited to a path gets one request for "/" at its target, and none for that path.
 #pragma once
 
 #include <cstdint>
@@ -31,17 +33,19 @@ struct VisitResult {
     };
     Kind kind = Kind::Unknown;
     int status = 0;
-    std::string url{};  ///< At which the visit began.
+    std::string url{};          ///< Of the site.
+    bool is_front_page = true;  ///< Otherwise visitors cannot reach the page that was requested.
 };
 
 class SiteVisit {
   public:
-    /// Returns nothing if the instance has no route, or does not accept ordinary HTTP requests.
+    /// Returns nothing if the instance has no route, or must not receive an unasked GET.
     [[nodiscard]] static std::optional<SiteVisit> begin(const service::RoutingTable& table,
                                                         const service::InstanceKey& instance,
                                                         const proxy::RenderOptions& web);
 
     [[nodiscard]] service::Check request() const;
+    [[nodiscard]] VisitResult result(VisitResult::Kind kind, int status) const;
     /// Takes the outcome of request(). Returns nothing if another request follows.
     [[nodiscard]] std::optional<VisitResult> handle_outcome(const service::CheckOutcome& outcome);
 
@@ -54,7 +58,6 @@ class SiteVisit {
     [[nodiscard]] bool move_to_host(std::string_view scheme, std::string_view authority);
     [[nodiscard]] std::optional<std::string> proxy_redirect() const;
     [[nodiscard]] bool has_host(const std::string& host) const;
-    [[nodiscard]] std::string_view stripped_prefix() const;
     [[nodiscard]] std::string url() const;
     [[nodiscard]] std::string cookie_header() const;
 

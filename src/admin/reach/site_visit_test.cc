@@ -97,11 +97,14 @@ TEST(SiteVisit, expects_a_rejection_if_it_lacks_a_visitors_identity) {
               401);
 }
 
-TEST(SiteVisit, strips_the_prefix_that_the_proxy_strips) {
+TEST(SiteVisit, never_requests_the_path_of_a_site) {
     const VisitTrace trace =
-        trace_visit({visited_route("shop", {.paths = {"/wiki"}, .strip_prefix = true})},
-                    redirect_once("/start"));
-    EXPECT_EQ(trace.requests, (std::vector<std::string>{"shop.example/", "shop.example/start"}));
+        trace_visit({visited_route("shop", {.paths = {"/hook"}})}, redirect_once("/hook"));
+    EXPECT_EQ(trace.requests, std::vector<std::string>{"shop.example/"});
+    EXPECT_FALSE(trace.result.is_front_page);
+    const service::RoutingTable stripped{
+        .routes = {visited_route("shop", {.paths = {"/hook"}, .strip_prefix = true})}};
+    EXPECT_FALSE(SiteVisit::begin(stripped, {"shop", *parse_endpoint("10.0.0.2:8080")}, {}));
 }
 
 }  // namespace

@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "base/ascii.h"
+#include "base/backoff.h"
 #include "problems/site_kinds.h"
+#include "service/health/visitor_request.h"
 
 namespace scrimp::admin {
 namespace {
@@ -36,6 +38,28 @@ constexpr int overdue_factor = 3;
 /// A cached site is visited more often while it has visitors, who wait until a hang is found.
 constexpr Duration cached_visit_interval = std::chrono::seconds{15};
 constexpr Duration recent_visitor = std::chrono::minutes{5};
+/// A target without a response may only have been starting, so its visits never end completely.
+constexpr Backoff silent_backoff{visit_interval, std::chrono::hours{1}};
+
+std::string refusal_key(const service::InstanceKey& instance) {
+    return fmt::format("refusal {} {}", instance.first, instance.second.text());
+}
+
+/// The baseline has this key if visitors were served while the target ignored GET.
+std::string websocket_key(const service::InstanceKey& instance) {
+    return fmt::format("websocket {} {}", instance.first, instance.second.text());
+}
+
+/// The first key is that of the site, and the second that of its targets with this port.
+std::array<std::string, 2> page_keys(const VisitResult& result, std::uint16_t port) {
+    std::string key = fmt::format("{} {}", result.is_front_page ? "page" : "target", result.url);
+    return {key, fmt::format("{} {}", key, port)};
+}
+
+std::optional<int> stored_status(const Baseline& baseline, const std::string& key) {
+    const std::string* const status = baseline.find(key);
+    return status == nullptr ? std::nullopt : ascii::parse_integer<int>(*status);
+}
 
 service::InstanceKey instance_of(const service::UpstreamStatus& status) {
     return {status.application->name.folded(), status.endpoint};
@@ -71,6 +95,12 @@ Problem status_problem(const std::string& application, const std::string& source
         fmt::format("Visitors of {} get status {} from {}.", result.url, result.status, source);
     if (result.status >= 500)
         return {&problems::app_errors, application, cause, "Check the application's log."};
+    if (service::is_refusal(result.status)) {
+        return {&problems::page_broken, application, cause + " The page worked before.",
+                fmt::format("Check the application's log. The balancer has stopped its visits, so "
+                            "run `scrimplb explain {}` on it to test the page again.",
+                            application)};
+    }
     return {&problems::page_broken, application, cause + " The page worked before.",
             result.status == 400 || result.status == 421
                 ? "Check that the application accepts this domain, for example in Django's "
@@ -135,6 +165,8 @@ void VisitWatch::set_upstreams(Instant now, std::span<const service::UpstreamSta
         subject.has_cache = cached.contains(instance);
         const bool has_changed = subject.condition != status->condition;
         if (has_changed) handle_condition(subject, status->condition);
+        if (has_changed && service::is_deploying(subject.condition))
+            baseline_.forget(refusal_key(instance));
         if (subject.is_overdue && keeps_timing_out(subject.condition))
             set_finding(now, instance, VisitFinding::Hangs);
         if (std::exchange(subject.is_wanted, is_visitable(*status)) != subject.is_wanted ||
@@ -159,7 +191,14 @@ void VisitWatch::handle_requests(Instant now, const service::InstanceKey& instan
     if (outcomes.pages > 0) {
         subject.visitor_page_at = now;
         watch_evidence(now, subject);
-    } else if (subject.page_share < 0.5 && subject.responses >= suspicious_responses) {
+        // The alarm about a refused page would otherwise outlast its repair.
+        if (subject.is_replay && subject.failures > 0) resume(now, instance.first);
+        if (ignores_get(instance) && baseline_.find(websocket_key(instance)) == nullptr) {
+            baseline_.record(now, websocket_key(instance), true);
+            schedule(instance, subject, now, true);  // The target may have been starting.
+        }
+    } else if (subject.page_share < 0.5 && subject.responses >= suspicious_responses &&
+               !ignores_get(instance)) {
         const Instant at = std::max(now, subject.visited_at + urgent_visit_interval);
         if (at < subject.due) schedule(instance, subject, at, true);
     }
@@ -174,10 +213,50 @@ std::optional<DueVisit> VisitWatch::next_visit(Instant now) {
     subject.due = never;
     subject.is_running = true;
     subject.began_at = now;
-    if (subject.has_cache && subject.usual_time)
+    const int refusal = stored_status(baseline_, refusal_key(instance)).value_or(0);
+    subject.is_replay = refusal != 0;
+    if (subject.has_cache && subject.usual_time && !subject.is_replay)
         overdue_at_[instance] = now + overdue_margin + (overdue_factor * *subject.usual_time);
     ++running_;
-    return DueVisit{std::move(instance), subject.member_name};
+    return DueVisit{std::move(instance), subject.member_name, refusal};
+}
+
+void VisitWatch::resume(Instant now, const std::string& application) {
+    for (auto at = subjects_.lower_bound({application, Endpoint{}});
+         at != subjects_.end() && at->first.first == application; ++at) {
+        auto& [instance, subject] = *at;
+        const bool has_stopped =
+            baseline_.find(refusal_key(instance)) != nullptr || ignores_get(instance);
+        // One command asks several times, and must not cause a refusal each time.
+        if (!has_stopped || now < subject.refused_at + urgent_visit_interval) continue;
+        baseline_.forget(refusal_key(instance));
+        subject.silent_pause = {};
+        subject.is_outdated |= subject.is_running && subject.is_replay;
+        schedule(instance, subject, now, true);
+    }
+}
+
+std::optional<bool> VisitWatch::has_responded(const service::InstanceKey& instance) const {
+    const auto found = subjects_.find(instance);
+    return found == subjects_.end() ? std::nullopt : found->second.has_responded;
+}
+
+bool VisitWatch::ignores_get(const service::InstanceKey& instance) const {
+    if (has_responded(instance) != false) return false;
+    for (auto at = subjects_.lower_bound({instance.first, Endpoint{}});
+         at != subjects_.end() && at->first.first == instance.first; ++at) {
+        if (at->second.has_responded == true) return false;
+    }
+    return true;
+}
+
+/// A refusal that would raise an alarm is confirmed once, because it may have met a restart.
+void VisitWatch::note_refusal(Instant now, const service::InstanceKey& instance, Subject& subject,
+                              const VisitResult& result) {
+    const bool is_new =
+        !subject.is_replay && service::is_refusal(result.status) && subject.failures != 1;
+    baseline_.record(now, refusal_key(instance), is_new, std::to_string(result.status));
+    if (is_new) subject.refused_at = now;
 }
 
 void VisitWatch::set_finding(Instant now, const service::InstanceKey& instance,
@@ -224,13 +303,10 @@ Problem VisitWatch::failure_of(Instant now, const service::InstanceKey& instance
     using enum VisitResult::Kind;
     const std::string& name = subject.application;
     const std::string source = name + " on " + subject.member_name;
-    const std::array keys{"page " + result.url,
-                          fmt::format("page {} {}", result.url, instance.second.port)};
-    const auto status_of = [this](const std::string& key) {
-        const std::string* const status = baseline_.find(key);
-        return status == nullptr ? std::nullopt : ascii::parse_integer<int>(*status);
-    };
-    const std::optional<int> before = status_of(keys[0]);
+    const std::array keys = page_keys(result, instance.second.port);
+    const std::optional<int> before = stored_status(baseline_, keys[0]);
+    const std::optional<int> before_on_port =
+        result.is_front_page ? stored_status(baseline_, keys[1]) : std::nullopt;
     const bool is_intended = result.status < 500 && subject.failures > 0 &&
                              subject.pages_since_failure >= accepting_pages &&
                              subject.page_share >= 0.5;
@@ -241,16 +317,16 @@ Problem VisitWatch::failure_of(Instant now, const service::InstanceKey& instance
             fmt::format("Visitors of {} get an endless redirect from {}.", result.url, source),
             "Check the application's base URL, and that it trusts the X-Forwarded-Proto "
             "header."};
-    } else if (result.kind == Timeout && before) {
+    } else if (result.kind == Timeout && !ignores_get(instance)) {
         problem = {&problems::app_timeout, name,
                    fmt::format("Visitors of {} get no response from {}.", result.url, source),
                    "Check the application's log, and restart it if it hangs."};
-    } else if (result.kind == NoResponse && before) {
+    } else if (result.kind == NoResponse && !ignores_get(instance)) {
         problem = {&problems::app_errors, name,
                    fmt::format("Visitors of {} get an error, because {} sends no valid response.",
                                result.url, source),
                    "Check the application's log."};
-    } else if (!is_intended && is_worse_status(result.status, before, status_of(keys[1]))) {
+    } else if (!is_intended && is_worse_status(result.status, before, before_on_port)) {
         problem = status_problem(name, source, result);
     }
     const bool is_normal = !problem && result.kind == Response && result.status != 429;
@@ -265,13 +341,22 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
     --running_;
     subject.is_running = false;
     time_visit(now, instance, subject, result);
-    if (std::exchange(subject.is_outdated, false)) return schedule(instance, subject, now, true);
+    // A refusal is valid even if the target's condition has changed during the visit.
+    if (std::exchange(subject.is_outdated, false) &&
+        (subject.is_replay || !service::is_refusal(result.status)))
+        return schedule(instance, subject, now, true);
     subject.visited_at = now;
     const bool is_known = result.kind != VisitResult::Kind::Unknown;
     if (is_known) {
-        Problem problem = result.kind == VisitResult::Kind::Declined
-                              ? Problem()
-                              : failure_of(now, instance, subject, result);
+        const bool is_declined = result.kind == VisitResult::Kind::Declined;
+        if (is_declined) {
+            subject.has_responded.reset();
+        } else if (subject.has_responded != true) {
+            subject.has_responded =
+                result.status != 0 ||
+                baseline_.find(page_keys(result, instance.second.port)[1]) != nullptr;
+        }
+        Problem problem = is_declined ? Problem() : failure_of(now, instance, subject, result);
         if (subject.failures == 0) subject.pages_since_failure = 0;
         subject.failures = problem ? std::min(subject.failures + 1, visit_failures_min) : 0;
         if (problem.is(problems::app_timeout)) set_finding(now, instance, VisitFinding::Hangs);
@@ -284,9 +369,15 @@ void VisitWatch::handle_result(Instant now, const service::InstanceKey& instance
         if (problem != *subject.problem) change_at_ = now;
         subject.problem = service::Shared(std::move(problem));
     }
-    subject.visit_page_at = result.status / 100 == 2 ? now : Instant::min();
+    note_refusal(now, instance, subject, result);
+    subject.visit_page_at = result.status / 100 == 2 && result.is_front_page ? now : Instant::min();
     watch_evidence(now, subject);
     subject.misses = is_known ? 0 : std::min(subject.misses + 1, visit_misses_max);
+    if (is_known && ignores_get(instance)) {
+        baseline_.record(now, websocket_key(instance), false);
+        subject.silent_pause = silent_backoff.after(subject.silent_pause);
+        return schedule(instance, subject, now + subject.silent_pause, false);
+    }
     const bool is_retry = is_known ? subject.failures == 1 : subject.misses < visit_misses_max;
     const bool is_urgent =
         is_retry || subject.failures > 0 || is_failing_state(subject.condition.state);
@@ -329,7 +420,9 @@ VisitorEvidence VisitWatch::evidence(Instant now, const service::UpstreamStatus&
                                   now < subject.visitor_page_at + urgent_visit_interval &&
                                   subject.page_share >= 0.5,
             .visit_gets_page = is_current && now < subject.visit_page_at + visit_page_lifetime,
-            .visit_problem = *subject.problem};
+            .visit_problem = *subject.problem,
+            .speaks_only_websocket = ignores_get(found->first) &&
+                                     baseline_.find(websocket_key(found->first)) != nullptr};
 }
 
 }  // namespace scrimp::admin

@@ -4,6 +4,10 @@
 // check or its visitors fail. A status is a failure only if the site has responded better before
 // (baseline.h), so an API with 404 at "/" raises no alarm.
 //
+// An application may count the requests that it refuses, and lock its owner out. A refusal is
+// therefore stored in the baseline, and replaces all further visits to that target until the owner
+// deploys or tests the site. A target that has never responded is visited less and less often.
+//
 // For a cached site, the visits also tell a slow backend from one that hangs or fails. A visit that
 // takes far longer than the previous one is reported at once, so that a probe can confirm the hang.
 #pragma once
@@ -33,6 +37,7 @@ inline constexpr Duration urgent_visit_interval = std::chrono::seconds{10};
 struct DueVisit {
     service::InstanceKey instance;
     std::string member_name;
+    int refusal = 0;  ///< If set, send no request, and pass this status to handle_result().
 };
 
 /// A visit to a cached site that is overdue, or that has received its response after all.
@@ -55,6 +60,14 @@ class VisitWatch {
     [[nodiscard]] std::optional<DueVisit> next_visit(Instant now);
     void handle_result(Instant now, const service::InstanceKey& instance,
                        const VisitResult& result);
+    /// Visits the application's targets again if they have refused a visit or never responded.
+    void resume(Instant now, const std::string& application);
+    /// Returns true if the target has ever responded to a visit. Returns nothing until a visit has
+    /// ended.
+    [[nodiscard]] std::optional<bool> has_responded(const service::InstanceKey& instance) const;
+    /// Returns true if the target's visits get no response, and no target of its application has
+    /// ever given one. That is normal for a server that speaks only WebSocket.
+    [[nodiscard]] bool ignores_get(const service::InstanceKey& instance) const;
     /// Pass each to Outliers::handle_requests().
     [[nodiscard]] std::vector<LateVisit> take_late_visits(Instant now);
     /// Returns when to call next_visit(), take_late_visits() and take_change() again.
@@ -77,6 +90,10 @@ class VisitWatch {
         bool is_outdated = false;  ///< The condition has changed during the running visit.
         bool has_cache = false;
         bool is_overdue = false;  ///< The running visit.
+        bool is_replay = false;   ///< A stored refusal replaces the running visit.
+        std::optional<bool> has_responded{};
+        Duration silent_pause{};  ///< Between the visits to a target that ignores GET.
+        Instant refused_at = Instant::min();
         Instant due = never;
         Instant began_at{};
         std::optional<Duration> usual_time{};  ///< Of the latest visit without a server error.
@@ -108,6 +125,8 @@ class VisitWatch {
                      std::optional<service::VisitFinding> finding);
     void time_visit(Instant now, const service::InstanceKey& instance, Subject& subject,
                     const VisitResult& result);
+    void note_refusal(Instant now, const service::InstanceKey& instance, Subject& subject,
+                      const VisitResult& result);
     void watch_evidence(Instant now, const Subject& subject);
 
     [[nodiscard]] bool was_alerted(const service::Application& application) const;

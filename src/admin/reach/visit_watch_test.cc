@@ -10,13 +10,17 @@ using namespace std::chrono_literals;
 struct WatchedBackend {
     WatchedBackend() { watch.set_upstreams(now, {&status, 1}); }
 
-    /// Runs the visits of the next `time`, and returns their number.
+    /// Runs the visits of the next `time`, and returns the number of requests.
     int visit_for(Duration time, int result, VisitResult::Kind kind = VisitResult::Kind::Response) {
         int visits = 0;
         for (const Instant end = now + time; now < end; now += 1s) {
             while (const auto due = watch.next_visit(now)) {
-                watch.handle_result(now, due->instance, {kind, result, "https://shop.example/"});
-                ++visits;
+                const bool is_sent = due->refusal == 0;
+                watch.handle_result(
+                    now, due->instance,
+                    {is_sent ? kind : VisitResult::Kind::Response, is_sent ? result : due->refusal,
+                     "https://shop.example/", is_front_page});
+                visits += is_sent ? 1 : 0;
             }
         }
         return visits;
@@ -32,6 +36,7 @@ struct WatchedBackend {
     [[nodiscard]] VisitorEvidence evidence() const { return watch.evidence(now, status); }
 
     Instant now{1h};
+    bool is_front_page = true;
     service::Application application{.name = *service::Name::parse("shop"), .domains = {}};
     service::UpstreamStatus status{.application = &application,
                                    .member_name = "b1",
@@ -147,6 +152,7 @@ TEST(VisitWatch, reports_only_a_status_that_is_worse_than_before) {
         backend.visit_for(1h, after);
         EXPECT_EQ(static_cast<bool>(backend.evidence().visit_problem), is_failure)
             << before << " then " << after;
+        backend.watch.resume(backend.now, "shop");
         backend.visit_for(11s, before);
         EXPECT_FALSE(backend.evidence().visit_problem);
     }
@@ -193,6 +199,81 @@ TEST(VisitWatch, keeps_recent_pages_after_a_timeout_but_not_after_a_crash) {
     backend.serve(1, 1);
     backend.now += urgent_visit_interval;
     EXPECT_FALSE(backend.evidence().has_pages());
+}
+
+TEST(VisitWatch, stops_after_a_refusal_even_if_the_node_restarts) {
+    for (const int status : {401, 403, 407, 429}) {
+        WatchedBackend backend;
+        EXPECT_EQ(backend.visit_for(48h, status), 1);
+        backend.serve(20, 0);
+        backend.fail_check(service::reason::refused);
+        EXPECT_EQ(backend.visit_for(1h, status), 0);
+        backend.baseline.expire(backend.now);
+        WatchedBackend restarted;
+        ASSERT_TRUE(restarted.baseline.restore(restarted.now, backend.baseline.text()));
+        EXPECT_EQ(restarted.visit_for(1h, status), 0);
+        EXPECT_FALSE(restarted.evidence().visit_problem);
+    }
+}
+
+TEST(VisitWatch, visits_again_if_the_owner_asks_or_deploys_or_the_target_changes) {
+    WatchedBackend backend;
+    const auto update = [&] { backend.watch.set_upstreams(backend.now, {&backend.status, 1}); };
+    backend.visit_for(1s, 401);
+    backend.watch.resume(backend.now, "shop");
+    EXPECT_EQ(backend.visit_for(1h, 401), 0) << "the same command has asked again";
+    backend.watch.resume(backend.now, "shop");
+    EXPECT_EQ(backend.visit_for(1h, 401), 1);
+    backend.status.condition = service::deploying_condition(30s);
+    update();
+    backend.status.condition = {};
+    update();
+    EXPECT_EQ(backend.visit_for(1h, 401), 1);
+    ++backend.status.endpoint.port;
+    update();
+    EXPECT_EQ(backend.visit_for(10min, 200), 10);
+}
+
+TEST(VisitWatch, keeps_the_alarm_about_a_refused_page_until_a_visitor_gets_a_page) {
+    WatchedBackend backend;
+    backend.visit_for(1s, 200);
+    EXPECT_EQ(backend.visit_for(1h, 403), 2);
+    EXPECT_EQ(backend.evidence().visit_problem.code(), "page-broken");
+    backend.serve(1, 1);
+    EXPECT_EQ(backend.visit_for(10min, 200), 10);
+    EXPECT_FALSE(backend.evidence().visit_problem);
+}
+
+TEST(VisitWatch, expects_a_response_only_from_a_target_that_has_given_one) {
+    for (const auto kind : {VisitResult::Kind::NoResponse, VisitResult::Kind::Timeout}) {
+        WatchedBackend backend;
+        EXPECT_FALSE(backend.watch.ignores_get({"shop", backend.status.endpoint}));
+        EXPECT_EQ(backend.visit_for(1h, 0, kind), 6);
+        EXPECT_FALSE(backend.evidence().visit_problem);
+        EXPECT_TRUE(backend.watch.ignores_get({"shop", backend.status.endpoint}));
+        EXPECT_FALSE(backend.evidence().speaks_only_websocket) << "it may never have worked";
+        backend.serve(1, 1);
+        EXPECT_TRUE(backend.evidence().speaks_only_websocket);
+        backend.visit_for(1s, 200);
+        EXPECT_FALSE(backend.evidence().speaks_only_websocket);
+        backend.visit_for(2min, 0, kind);
+        EXPECT_TRUE(backend.evidence().visit_problem);
+        ++backend.status.endpoint.port;
+        backend.watch.set_upstreams(backend.now, {&backend.status, 1});
+        backend.visit_for(1h, 0, kind);
+        EXPECT_FALSE(backend.evidence().visit_problem) << "another target";
+    }
+}
+
+TEST(VisitWatch, reports_no_missing_page_that_is_outside_the_site) {
+    WatchedBackend backend;
+    backend.is_front_page = false;
+    backend.visit_for(1s, 200);
+    EXPECT_FALSE(backend.evidence().has_pages());
+    backend.visit_for(5min, 404);
+    EXPECT_FALSE(backend.evidence().visit_problem);
+    backend.visit_for(5min, 500);
+    EXPECT_TRUE(backend.evidence().visit_problem);
 }
 
 TEST(VisitWatch, limits_the_rate_of_routine_visits) {

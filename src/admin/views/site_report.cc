@@ -46,6 +46,7 @@ void visit_fields(StructFields& json, SiteView& view) {
     json.required("balancers", view.balancers);
     json.optional("configured", view.configured);
     json.unless_empty("maintenance", view.maintenance);
+    json.unless_empty("responding", view.responding);
     json.unless_empty("silent", view.silent);
 }
 

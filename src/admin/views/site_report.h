@@ -58,6 +58,8 @@ struct SiteView {
     std::vector<std::string> configured{};  ///< Digests of this node's applications on the domain.
     /// The lower-case names of the applications that are in maintenance on this node.
     std::vector<std::string> maintenance{};
+    /// The service::instance_name() of this node's targets that have responded to a visit.
+    std::vector<std::string> responding{};
     std::vector<std::string> silent{};  ///< The balancers that were asked and did not respond.
 
     /// Fails if a balancer is silent. Only versions that cannot be asked may lack a report.

@@ -42,6 +42,15 @@ std::vector<std::string> names_in_maintenance(const Backend& backend) {
     return names;
 }
 
+std::vector<std::string> responding_targets(const Backend& backend, const service::Domain& domain) {
+    std::vector<std::string> names;
+    for (const service::Application& each : backend.applications()) {
+        if (std::ranges::binary_search(each.domains, domain) && backend.has_responded(each))
+            names.push_back(service::instance_name(each));
+    }
+    return names;
+}
+
 /// The port at which balancers reach the application that has `domain` and listens on `port`.
 std::uint16_t announced_port(const AdminSources& node, const service::Domain& domain,
                              std::uint16_t port) {
@@ -112,6 +121,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     admin::SiteReport site{.tls = !plain.contains(asked.listen_port),
                            .is_current = is_current(balancer, from, config.node_name, asked.digest),
                            .applications = routes.applications};
+    for (const admin::SiteApplication& each : site.applications) node.resume_visits(each.name);
     const auto domain = service::Domain::parse(asked.domain);
     if (site.tls && domain && routes.has_requests) {
         if (asked.retries) node.certificates->hurry(*domain);
@@ -166,7 +176,10 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
         }
         const auto all = std::make_shared<admin::SiteView>();
         all->configured = configured_digests(sources.live.config(), *domain);
-        if (sources.backend != nullptr) all->maintenance = names_in_maintenance(*sources.backend);
+        if (sources.backend != nullptr) {
+            all->maintenance = names_in_maintenance(*sources.backend);
+            all->responding = responding_targets(*sources.backend, *domain);
+        }
         const auto take = [all](const std::string& name, const Json* body) {
             auto site = read_answer<admin::SiteReport>(body);
             if (!site) return all->silent.push_back(name);

@@ -121,6 +121,7 @@ void requests_page(RequestLog* log, const admin::Request& request, const Reply& 
 }
 
 void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBalancerConfig& config,
+                  const std::function<void(const std::string&)>& resume_visits,
                   const admin::RequestList& failures, const admin::Request& request,
                   const Reply& reply) {
     const auto subject = request.query.find("of");
@@ -143,6 +144,13 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
         view->explanations.front().findings.push_back(
             {"failed request", admin::request_text(each), each.at_ms / 1000});
     }
+    std::string cached;  // The application of the URL, if it has a cache.
+    for (const admin::RouteRow* const route :
+         admin::routes_for(routes, admin::subject_of(subject->second), views.routing_table())) {
+        if (route->has_cache) cached = route->application;
+        resume_visits(route->application);
+    }
+    resume_visits(subject->second);  // The subject may be an application's name.
     const auto trial =
         views.routes_anything() ? trial_of(subject->second, routes, config) : std::nullopt;
     const bool needs_header = !config.render.proxy_protocol_from.empty() &&
@@ -154,11 +162,6 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
                  " rejects requests from this machine that have no PROXY protocol header"});
     }
     if (!trial || needs_header) return send_explanation(request, *view, reply);
-    std::string cached;  // The application of the URL, if it has a cache.
-    for (const admin::RouteRow* const route :
-         admin::routes_for(routes, admin::subject_of(subject->second), views.routing_table())) {
-        if (route->has_cache) cached = route->application;
-    }
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     run->emplace(loop, *trial, *parse_ip("127.0.0.1", trial->port),
                  [=, view = *std::move(view), url = subject->second,
@@ -185,6 +188,7 @@ void add_pages(HttpRouter& router, AdminSources given) {
                [](const admin::Request&) { return admin::troubleshooting_page(); });
     const LiveConfig& live = given.live;
     RequestLog* const log = given.balancer == nullptr ? nullptr : &given.balancer->request_log();
+    const auto resume = given.resume_visits;
     const auto views = std::make_shared<NodeViews>(std::move(given));
     router.get("/healthz", admin::health_page);
     router.get("/readyz", [views](const admin::Request& request) {
@@ -218,11 +222,11 @@ void add_pages(HttpRouter& router, AdminSources given) {
     router.get_later("/v1/requests", [log](const admin::Request& request, const Reply& reply) {
         requests_page(log, request, reply);
     });
-    router.get_later("/v1/explain", [views, log, &live, &loop = router.loop()](
+    router.get_later("/v1/explain", [views, log, resume, &live, &loop = router.loop()](
                                         const admin::Request& request, const Reply& reply) {
         const auto explain = [=, &live, &loop](const admin::RequestList& failures) {
-            explain_page(loop, *views, live.config().load_balancer_config, failures, request,
-                         reply);
+            explain_page(loop, *views, live.config().load_balancer_config, resume, failures,
+                         request, reply);
         };
         const auto subject = request.query.find("of");
         if (log == nullptr || subject == request.query.end()) return explain({});

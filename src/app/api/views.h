@@ -73,6 +73,8 @@ struct AdminSources {
         return std::vector<admin::Barrier>();
     };
     admin::EvidenceSource evidence = [](const auto&) { return admin::VisitorEvidence(); };
+    /// Call with an application's name when its owner tests it. See VisitDriver::resume().
+    std::function<void(const std::string&)> resume_visits = [](const auto&) {};
     std::function<Problem()> alert_problem = [] { return Problem(); };
     /// See VersionWatch::problems().
     std::function<std::vector<Problem>()> outdated_nodes = [] { return std::vector<Problem>(); };

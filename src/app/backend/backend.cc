@@ -277,24 +277,44 @@ void Backend::set_subjects() {
         subjects.push_back({.application = names[i], .check = check});
         if (check && check->kind == service::CheckKind::Tcp &&
             check->port == applications_[i].application_port && has_requests(applications_[i])) {
-            subjects.back().readiness = [this, i] { return readiness_check(applications_.at(i)); };
+            subjects.back().readiness = [this, i](const service::CheckOutcome& previous) {
+                return readiness_check(applications_.at(i), previous);
+            };
         }
     }
     driver_.call([&](Instant now, service::Health& health) { health.set_subjects(now, subjects); });
 }
 
 std::optional<service::Check> Backend::readiness_check(
-    const service::Application& application) const {
+    const service::Application& application, const service::CheckOutcome& previous) const {
     const auto connection = check_for(application, checks_, devices_);
+    if (!connection) return std::nullopt;
     auto request = service::visitor_request(application, "scrimplb-health");
-    if (!connection || !request) return std::nullopt;
+    const bool expects_response = has_responded(application);
+    const bool ignores_get = !expects_response && (service::lacks_response(previous) ||
+                                                   responds_.contains(instance_name(application)));
+    if (!request || ignores_get) request = service::lasting_connection(*connection);
     request->statuses.push_back({501, 501});  // The application runs, and does not implement GET.
     request->address = connection->address;
     request->is_remote = connection->is_remote;
-    request->of_container = connection->of_container;
+    // For a container, a connection that closes after the request would count as refused.
+    if (request->kind == service::CheckKind::Http && expects_response)
+        request->of_container = connection->of_container;
     request->accepts_loopback = !request->address && (is_balancer_ || is_forwarded_to_);
     request->refuses_ipv6_loopback = is_forwarded_to_;
     return request;
+}
+
+void Backend::handle_visit(const std::string& application, bool has_responded) {
+    for (const service::Application& each : applications_) {
+        if (equal_but_for_case(each.name.text(), application))
+            responds_[instance_name(each)] |= has_responded;
+    }
+}
+
+bool Backend::has_responded(const service::Application& application) const {
+    const auto found = responds_.find(instance_name(application));
+    return found != responds_.end() && found->second;
 }
 
 service::Application Backend::located(service::Application application) const {
@@ -358,6 +378,9 @@ void Backend::apply(const Config& config, std::function<void()> known) {
                               : new_checks_longest;
     drain_ = config.drain;
     applications_ = config.applications;
+    auto visited = std::exchange(responds_, {});
+    for (const service::Application& each : applications_)
+        responds_.insert(visited.extract(instance_name(each)));
     names_ = application_names(config);
     earlier_balancers_.set_applications(applications_);
     checks_ = config.checks;

@@ -152,6 +152,10 @@ class Backend {
     [[nodiscard]] const std::vector<service::Application>& applications() const {
         return applications_;
     }
+    /// Takes what a balancer's visit has shown about the current targets of the application.
+    void handle_visit(const std::string& application, bool has_responded);
+    /// Returns true if a balancer has reported a response to GET from the application's target.
+    [[nodiscard]] bool has_responded(const service::Application& application) const;
     /// Every application, sorted by name.
     [[nodiscard]] std::vector<service::CheckStatus> checkups() const { return health_.checkups(); }
     [[nodiscard]] const service::CheckCounts& check_counts() const { return health_.counts(); }
@@ -176,7 +180,7 @@ class Backend {
     void announce();
     void set_subjects();
     [[nodiscard]] std::optional<service::Check> readiness_check(
-        const service::Application& application) const;
+        const service::Application& application, const service::CheckOutcome& previous) const;
     void handle_devices();
     [[nodiscard]] bool is_any_unknown() const;
     void become_known();
@@ -197,6 +201,8 @@ class Backend {
     DeviceNames devices_;
     /// CheckOutcome::loopback of the last successful check, by service::Subject::application.
     std::map<std::string, std::string> loopback_;
+    /// See handle_visit(). The keys are those of service::instance_name().
+    std::map<std::string, bool> responds_;
     std::vector<std::string> names_;  ///< Of `applications_`, sorted, each once.
     OperatorFile file_;
     Weights weights_;

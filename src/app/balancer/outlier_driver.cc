@@ -1,5 +1,6 @@
 #include "app/balancer/outlier_driver.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -26,7 +27,7 @@ service::Check probe_check(const service::ProbeUpstream& probe, ProbeStep step,
     if (is_request && probe.application) {
         if (auto request =
                 service::visitor_request(*probe.application, "scrimplb-probe", ca_file)) {
-            request->is_remote = true;
+            request->is_remote = request->keeps_head = true;
             request->timeout = service::probe_answer_longest;
             return *request;
         }
@@ -77,6 +78,9 @@ OutlierDriver::OutlierDriver(boost::asio::io_context& loop, service::Registry& r
 
 void OutlierDriver::set_upstreams(const std::vector<service::UpstreamStatus>& statuses) {
     outliers_.set_upstreams(runtime::now(), statuses);
+    std::erase_if(refusing_, [&statuses](const service::InstanceKey& each) {
+        return std::ranges::count(statuses, each.second, &service::UpstreamStatus::endpoint) == 0;
+    });
     overloaded_ = service::overload_probes(statuses);
     probe_overloaded();
     run_actions();
@@ -90,6 +94,7 @@ void OutlierDriver::set_ejection(bool is_on) {
 void OutlierDriver::handle_requests(const service::InstanceKey& instance,
                                     const service::RequestOutcomes& outcomes) {
     outliers_.handle_requests(runtime::now(), instance, outcomes);
+    if (outcomes.pages > 0) refusing_.erase(instance);
     if (outcomes.answered > 0 &&
         registry_.handle_response(runtime::now(), instance,
                                   outcomes.is_sample || outcomes.answered > 1))
@@ -106,6 +111,7 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
         if (outcome.well && step != ProbeStep::Answer && !probe.path.empty()) {
             return run_step(id, probe, ProbeStep::Answer);
         }
+        if (service::is_refusal(outcome.status())) refusing_.insert(probe.instance);
         // A probe that this machine cannot run says nothing against the backend.
         const bool is_failure = !outcome.well && !outcome.hindered &&
                                 !outcome.reason.starts_with(reason::command_failed);
@@ -119,10 +125,16 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
                                                     probe.instance.second, done);
 }
 
+bool OutlierDriver::accepts_request(const service::InstanceKey& instance) const {
+    return !refusing_.contains(instance) && !(ignores_get_ && ignores_get_(instance));
+}
+
 void OutlierDriver::probe_overloaded() {
     for (const service::ProbeUpstream& probe : overloaded_) {
+        if (!accepts_request(probe.instance)) continue;
         const auto done = [this, instance = probe.instance](const service::CheckOutcome& outcome) {
             const auto ended = overload_runs_.extract(instance);  // It owns this function.
+            if (service::is_refusal(outcome.status())) refusing_.insert(instance);
             overload_timer_.arm(runtime::now() + overload_probe_pause);
             if (outcome.well && registry_.handle_response(runtime::now(), instance, true))
                 changed_();
@@ -134,7 +146,8 @@ void OutlierDriver::probe_overloaded() {
 }
 
 void OutlierDriver::run_actions() {
-    while (const auto probe = outliers_.poll_action()) {
+    while (auto probe = outliers_.poll_action()) {
+        if (!accepts_request(probe->instance)) probe->path.clear();
         run_step(++last_id_, *probe, ProbeStep::Connection);
     }
     timer_.arm(outliers_.next_deadline());

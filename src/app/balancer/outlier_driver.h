@@ -1,11 +1,16 @@
 // Drives service::Outliers: gives it the upstreams and their requests, runs its probes as health
 // checks, and hands its findings to the Registry.
+//
+// A probe omits its GET if the target never responds to one. It also does so after a refusal, until
+// a visitor receives a page, because an application may lock its owner out after many in a row.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -30,11 +35,16 @@ class OutlierDriver {
     /// May change the registry, and so invalidate `statuses`.
     void set_upstreams(const std::vector<service::UpstreamStatus>& statuses);
     void set_ejection(bool is_on);
+    /// See admin::VisitWatch::ignores_get().
+    void set_ignores_get(std::function<bool(const service::InstanceKey&)> ignores_get) {
+        ignores_get_ = std::move(ignores_get);
+    }
     void handle_requests(const service::InstanceKey& instance,
                          const service::RequestOutcomes& outcomes);
 
   private:
     void run_step(std::uint64_t id, const service::ProbeUpstream& probe, service::ProbeStep step);
+    [[nodiscard]] bool accepts_request(const service::InstanceKey& instance) const;
     void probe_overloaded();
     void run_actions();
 
@@ -42,6 +52,8 @@ class OutlierDriver {
     service::Registry& registry_;
     std::string ca_file_;
     std::function<void()> changed_;
+    std::function<bool(const service::InstanceKey&)> ignores_get_;
+    std::set<service::InstanceKey> refusing_;
     service::Outliers outliers_;
     service::OutlierFindings handed_;
     std::map<std::uint64_t, std::unique_ptr<runtime::CheckRun>> runs_;

@@ -82,7 +82,7 @@ void RunningNode::start_monitoring(const AdminSources& sources) {
     }
     add_history_routes(api_.router, sources, balancing_.history.get());
     if (!backend()) return;
-    permit_visits(peers_.calls, live_);
+    permit_visits(peers_.calls, live_, *backend());
     const auto address_of = [this](const std::string& name) -> std::string {
         if (!session()) return "";
         for (const auto& each : session()->balancers()) {
@@ -147,6 +147,10 @@ AdminSources RunningNode::admin_sources() {
                                        : std::vector<admin::Barrier>();
             },
         .evidence = [this](const auto& status) { return balancing_.visits->evidence(status); },
+        .resume_visits =
+            [this](const std::string& application) {
+                if (balancing_.visits) balancing_.visits->resume(application);
+            },
         .alert_problem = [this] { return api_.alerts->problem(); },
         .outdated_nodes = [this] { return peers_.survey.versions().problems(); },
         .open_ports = [this] { return api_.exposure->problems(); },

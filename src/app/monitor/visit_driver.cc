@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "app/backend/backend.h"
 #include "base/strings.h"
 #include "service/files/health_checks.h"
 #include "text/json_fields.h"
@@ -22,7 +23,14 @@ VisitDriver::VisitDriver(Parts parts)
         watch_.set_upstreams(runtime::now(), statuses);
         arm_timer();
     });
+    parts_.routes.outliers().set_ignores_get(
+        std::bind_front(&admin::VisitWatch::ignores_get, &watch_));
     parts_.routes.touch_upstreams();
+}
+
+void VisitDriver::resume(const std::string& application) {
+    watch_.resume(runtime::now(), lower(application));
+    arm_timer();
 }
 
 void VisitDriver::handle_requests(const service::InstanceKey& instance,
@@ -67,38 +75,52 @@ void VisitDriver::run_due(Instant now) {
 void VisitDriver::ask_backend(const admin::DueVisit& due) {
     const auto visit =
         admin::SiteVisit::begin(parts_.routes.registry().table(), due.instance, parts_.web);
-    if (!visit) return finish(due.instance, {admin::VisitResult::Kind::Declined});
-    if (!understands_calls(due.member_name)) return finish(due.instance, {});
-    const auto start = [this, instance = due.instance, begun = *visit](const Json* body) {
-        if (body == nullptr) return finish(instance, {});
-        if (value_at(*body, "allowed") == true) return request(instance, begun);
-        finish(instance, {admin::VisitResult::Kind::Declined});
+    if (!visit) return finish(due, {admin::VisitResult::Kind::Declined});
+    if (!understands_calls(due.member_name)) return finish(due, {});
+    const auto start = [this, due, begun = *visit](const Json* body) {
+        using enum admin::VisitResult::Kind;
+        if (body == nullptr) return finish(due, {});
+        if (value_at(*body, "allowed") != true) return finish(due, {Declined});
+        due.refusal == 0 ? request(due, begun) : finish(due, begun.result(Response, due.refusal));
     };
-    parts_.calls.call(due.member_name, visit_topic, {{"application", due.instance.first}}, start);
+    parts_.calls.call(due.member_name, visit_topic, call_about(due.instance), start);
 }
 
-void VisitDriver::request(const service::InstanceKey& instance, const admin::SiteVisit& visit) {
-    const auto done = [this, instance, next = visit](const service::CheckOutcome& outcome) mutable {
-        const auto ended = runs_.extract(instance);  // It owns this function.
-        if (outcome.has_early_hints) parts_.sent_early_hints(instance.second);
+Json VisitDriver::call_about(const service::InstanceKey& instance) const {
+    Json body{{"application", instance.first}};
+    if (watch_.has_responded(instance).has_value())
+        body["responds"] = !watch_.ignores_get(instance);
+    return body;
+}
+
+void VisitDriver::request(const admin::DueVisit& due, const admin::SiteVisit& visit) {
+    const service::InstanceKey& instance = due.instance;
+    const auto done = [this, due, next = visit](const service::CheckOutcome& outcome) mutable {
+        const auto ended = runs_.extract(due.instance);  // It owns this function.
+        if (outcome.has_early_hints) parts_.sent_early_hints(due.instance.second);
         const std::optional<admin::VisitResult> result = next.handle_outcome(outcome);
-        result ? finish(instance, *result) : request(instance, next);
+        result ? finish(due, *result) : request(due, next);
     };
     service::Check check = visit.request();
     check.port = instance.second.port;
     runs_.try_emplace(instance, parts_.loop, check, instance.second, done);
 }
 
-void VisitDriver::finish(const service::InstanceKey& instance, const admin::VisitResult& result) {
-    watch_.handle_result(runtime::now(), instance, result);
+void VisitDriver::finish(const admin::DueVisit& due, const admin::VisitResult& result) {
+    const std::optional<bool> had_responded = watch_.has_responded(due.instance);
+    watch_.handle_result(runtime::now(), due.instance, result);
+    if (watch_.has_responded(due.instance) != had_responded)
+        parts_.calls.call(due.member_name, visit_topic, call_about(due.instance));
     parts_.baseline_changed();
     arm_timer();
 }
 
-void permit_visits(runtime::PeerCalls& calls, const LiveConfig& live) {
-    calls.serve(visit_topic, [&live](const std::string&, const Json& body,
-                                     const runtime::PeerCalls::Reply& reply) {
+void permit_visits(runtime::PeerCalls& calls, const LiveConfig& live, Backend& backend) {
+    calls.serve(visit_topic, [&live, &backend](const std::string&, const Json& body,
+                                               const runtime::PeerCalls::Reply& reply) {
         const std::string name = string_at(body, "application");
+        if (const Json& responds = value_at(body, "responds"); responds.is_boolean())
+            backend.handle_visit(name, responds == true);
         const auto is_unchecked = [&](const service::Application& each) {
             return equal_but_for_case(each.name.text(), name) &&
                    service::check_of(live.config().checks, each) == nullptr;

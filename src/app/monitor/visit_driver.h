@@ -1,6 +1,7 @@
 // Runs the visits of admin::VisitWatch on a balancer.
 //
 // Only a backend knows whether a site has `health-check false`, so it is asked before each visit.
+// The same call tells it whether the target responds to GET, which its check after a drain needs.
 // A backend that runs the Go program does not respond, and is therefore not visited.
 #pragma once
 
@@ -17,6 +18,8 @@
 #include "runtime/drivers/peer_calls.h"
 
 namespace scrimp::app {
+
+class Backend;
 
 /// The loop must not run on after the driver is destroyed.
 class VisitDriver {
@@ -37,6 +40,8 @@ class VisitDriver {
 
     void handle_requests(const service::InstanceKey& instance,
                          const service::RequestOutcomes& outcomes);
+    /// Call when the owner tests the application. See admin::VisitWatch::resume().
+    void resume(const std::string& application);
     /// Call when a backend has asked for its report, which the Go program never does.
     void handle_asked(const std::string& member);
     [[nodiscard]] admin::VisitorEvidence evidence(const service::UpstreamStatus& status) const {
@@ -47,8 +52,9 @@ class VisitDriver {
     void run_due(Instant now);
     [[nodiscard]] bool understands_calls(const std::string& member);
     void ask_backend(const admin::DueVisit& due);
-    void request(const service::InstanceKey& instance, const admin::SiteVisit& visit);
-    void finish(const service::InstanceKey& instance, const admin::VisitResult& result);
+    [[nodiscard]] Json call_about(const service::InstanceKey& instance) const;
+    void request(const admin::DueVisit& due, const admin::SiteVisit& visit);
+    void finish(const admin::DueVisit& due, const admin::VisitResult& result);
     void arm_timer();
 
     Parts parts_;
@@ -59,7 +65,8 @@ class VisitDriver {
     runtime::DeadlineTimer timer_;
 };
 
-/// Tells balancers which applications of this node they may visit. `live` must outlive `calls`.
-void permit_visits(runtime::PeerCalls& calls, const LiveConfig& live);
+/// Tells balancers which applications of this node they may visit. The references must outlive
+/// `calls`.
+void permit_visits(runtime::PeerCalls& calls, const LiveConfig& live, Backend& backend);
 
 }  // namespace scrimp::app

@@ -28,6 +28,7 @@
 #include "runtime/loop/timer.h"
 #include "service/application/conditions.h"
 #include "service/health/check.h"
+#include "service/health/visitor_request.h"
 #include "text/text_format.h"
 #include "wire/stream.h"
 
@@ -400,8 +401,8 @@ void CheckRun::Asking::read_more() {
             if (error && self->check.of_container && self->received.empty())
                 return self->finish(failed_check(reason::refused));
             if (error) {
-                return self->finish(
-                    failed_check(reason::code_mismatch, "the connection ended without an answer"));
+                return self->finish(failed_check(reason::code_mismatch,
+                                                 std::string(service::closed_without_response)));
             }
             self->received.append(self->chunk.data(), bytes);
             self->received.resize(std::min(self->received.size(), service::check_answer_bytes_max));

@@ -87,7 +87,7 @@ struct Watched {
     std::optional<CheckSchedule::iterator> scheduled;
     std::vector<Running> running;
     Instant starts_until = Instant::min();
-    std::function<std::optional<Check>()> readiness;
+    decltype(Subject::readiness) readiness;
     bool has_restarted = false;
     Duration usual{};  ///< Duration of the latest successful check.
 
@@ -225,7 +225,9 @@ void Health::State::run_what_is_due() {
     while (begun && !due.empty() && due.begin()->first <= latest) {
         Watched& watched = *due.begin()->second;
         SharedCheck& check = *watched.check;
-        if (auto request = watched.awaits_response(latest) ? watched.readiness() : std::nullopt) {
+        if (auto request = watched.awaits_response(latest)
+                               ? watched.readiness(watched.last.value_or(CheckOutcome()))
+                               : std::nullopt) {
             if (runs.size() >= checks_running_max) return;
             const CheckId id{++last_id};
             runs[id].since = latest;

@@ -69,7 +69,8 @@ struct Subject {
     std::optional<Check> check{};
     /// Replaces `check` after a restart, until it passes once. A published port accepts connections
     /// before its application runs. The check is built on demand, because few applications restart.
-    std::function<std::optional<Check>()> readiness{};
+    /// The argument is the outcome of the application's previous check.
+    std::function<std::optional<Check>(const CheckOutcome&)> readiness{};
 };
 
 /// The status of one application, for display.

@@ -484,7 +484,9 @@ TEST(ContainerHealth, shows_whether_the_own_check_of_an_unhealthy_container_fail
 
 TEST_F(OneChecked, needs_an_http_response_after_a_drain_and_at_no_other_time) {
     Subject shop{"shop", Check{.port = 8080}};
-    shop.readiness = [] { return Check{.kind = CheckKind::Http, .port = 8080}; };
+    shop.readiness = [](const CheckOutcome&) {
+        return Check{.kind = CheckKind::Http, .port = 8080};
+    };
     health.set_subjects(now, {shop});
     CheckOutcome response = refused;
     on_run = [&](const RunCheck& run) {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/strings.h"
+#include "service/application/access_control.h"
 #include "service/application/local.h"
 
 namespace scrimp::service {
@@ -55,25 +56,45 @@ Check with_proxy_headers(Check check, const Application& application) {
     return check;
 }
 
+bool serves_front_page(const Application& application) {
+    const auto& paths = application.options->paths;
+    return paths.empty() || std::ranges::count(paths, "/") > 0;
+}
+
+bool allows_unasked_request(const Application& application) {
+    return serves_front_page(application) || application.options->strip_prefix != true;
+}
+
 std::optional<Check> visitor_request(const Application& application, const char* user_agent,
                                      const std::string& ca_file) {
     const Options& options = *application.options;
-    if (!uses_port(options) || !has_requests(application) || is_grpc(application.protocol) ||
-        options.proxy_protocol == true)
+    const bool has_target = uses_port(options) || !options.application_socket.empty();
+    if (!has_target || !has_requests(application) || is_grpc(application.protocol) ||
+        options.proxy_protocol == true ||
+        (!allows_unasked_request(application) && has_guard(options)))
         return std::nullopt;
-    Check check = with_proxy_headers(
-        {.kind = CheckKind::Http,
-         .tls = speaks_tls(application.protocol),
-         .port = application.application_port,
-         .path =
-             options.paths.empty() || options.strip_prefix == true ? "/" : options.paths.front(),
-         .headers = {{"User-Agent", user_agent}},
-         .statuses = {{200, 499}},
-         .timeout = first_response_timeout},
-        application);
+    Check check = with_proxy_headers({.kind = CheckKind::Http,
+                                      .tls = speaks_tls(application.protocol),
+                                      .port = application.application_port,
+                                      .headers = {{"User-Agent", user_agent}},
+                                      .statuses = {{200, 499}},
+                                      .timeout = first_response_timeout},
+                                     application);
     check.tls_name = options.tls_name;
     if (options.verify_backend == true) check.ca_file = ca_file;
     if (check.host.empty()) check.host = "any" + application.domains.front().text().substr(1);
+    return check;
+}
+
+bool lacks_response(const CheckOutcome& outcome) {
+    return outcome.reason.starts_with(reason::timeout) ||
+           words_of_reason(outcome.reason).starts_with(closed_without_response);
+}
+
+Check lasting_connection(Check check) {
+    check.kind = CheckKind::Tcp;
+    check.tls = false;
+    check.of_container = check.of_container.value_or(Condition{});
     return check;
 }
 

@@ -24,15 +24,24 @@ std::map<std::string, std::string> by_name(const Check& check) {
     return headers;
 }
 
-TEST(VisitorRequest, has_the_path_and_headers_that_the_proxy_sends) {
+TEST(VisitorRequest, asks_for_the_root_with_the_headers_that_the_proxy_sends) {
     const Application shop = shop_with(
         R"({"paths": ["/api"], "host-header": "inner", "request-headers": {"x-key": "1"}})");
     const Check check = visitor_request(shop, "test").value_or(Check());
-    EXPECT_EQ(check.path, "/api");
+    EXPECT_EQ(check.path, "/");
     EXPECT_EQ(check.host, "inner");
     EXPECT_EQ(by_name(check)["X-Forwarded-Proto"], "https");
     EXPECT_EQ(by_name(check)["X-Forwarded-Host"], shop.domains.front().text());
     EXPECT_EQ(by_name(check)["x-key"], "1");
+}
+
+TEST(VisitorRequest, spares_a_target_whose_root_is_the_sites_own_path) {
+    const Application open = shop_with(R"({"paths": ["/hook"], "strip-prefix": true})");
+    EXPECT_FALSE(allows_unasked_request(open));
+    EXPECT_TRUE(visitor_request(open, "test"));
+    EXPECT_FALSE(visitor_request(
+        shop_with(R"({"paths": ["/hook"], "strip-prefix": true, "allow": ["10.0.0.1"]})"), "test"));
+    EXPECT_TRUE(allows_unasked_request(shop_with(R"({"paths": ["/hook"]})")));
 }
 
 TEST(VisitorRequest, does_not_send_request_headers_to_an_unverified_host_name) {
