@@ -4,7 +4,7 @@
 
 #include "base/backoff.h"
 #include "service/application/local.h"
-#include "service/routing/places.h"
+#include "service/health/visitor_request.h"
 
 namespace scrimp::service {
 namespace {
@@ -48,7 +48,7 @@ ProbeUpstream probe_of(const UpstreamStatus& status) {
     return {.instance = {application.name.folded(), status.endpoint},
             .host = std::move(host),
             .with_handshake = is_direct && speaks_tls(application.protocol),
-            .path = is_direct && may_request ? paths_of(application).front() : "",
+            .path = is_direct && may_request && allows_unasked_request(application) ? "/" : "",
             .application = application};
 }
 
