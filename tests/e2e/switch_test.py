@@ -18,8 +18,8 @@ from harness.caddy import CADDY
 from harness.case import WEB
 from harness.client import Client
 from harness.deployment_load import CLOSED, MixedLoad
-from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, PATIENCE, VISITOR, WELL, Balancer,
-                           Command, FleetCase, Host, Server, Visitors)
+from harness.fleet import (DEGRADED, ENGINE, FAILED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
+                           Balancer, Command, FleetCase, Host, Server, Visitors)
 from harness.machines.network import Network
 from harness.process import Process, run
 from harness.proxy import make_certificate, read
@@ -161,6 +161,18 @@ class LongDrains(SwitchCase):
         self.assertIn("lb1 cannot connect to port 8081", self.type(
             backend, "set", WEB, "port", "8081", "--timeout", "1s", status=FAILED))
         self.assertEqual(balancer.get().backend, "b1")
+
+    def test_a_device_that_the_balancer_cannot_reach_is_rejected(self) -> None:
+        balancer = self.balancer(device_networks=["10.0.0.0/24"])
+        backend = self.backend("b1", config=self.folder_config("b1"))
+        self.wait_together()
+        self.type(backend, "serve", WEB, "8080")
+        self.version(backend, address=OFFICE)
+        run("nft", "add table ip test; add chain ip test in { type filter hook input priority 0; };"
+                   f"add rule ip test in ip saddr {balancer.address} ip daddr {OFFICE} drop")
+        output = self.type(backend, "serve", WEB, f"{OFFICE}:8081", "--timeout", "1s",
+                           status=FAILED)
+        self.assertRegex(output, f"lb1 cannot connect to {OFFICE}:8081.*Nothing was changed")
 
     @unittest.skipIf(ENGINE == "haproxy", "HAProxy serves no socket")
     def test_the_requests_to_a_socket_are_awaited(self) -> None:

@@ -44,7 +44,8 @@ void respond_with_connections(boost::asio::io_context& loop, Balancer& balancer,
         });
     count_connections_of(balancer.proxy(), is_http, report);
     report.has_old_workers = has_old_workers;
-    const std::optional<Endpoint> probed = plan::probed_endpoint(statuses, member, request);
+    const std::optional<Endpoint> probed =
+        plan::probed_endpoint(statuses, member, request, balancer.registry().policy());
     if (!probed) return reply(struct_json(std::move(report)));
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     const service::Check check{
@@ -92,6 +93,9 @@ Result<plan::ConnectionsRequest> read_connections_query(const admin::Request& re
     }
     if (result.endpoints.size() > plan::counted_endpoints_max)
         return fail("to: more than " + std::to_string(plan::counted_endpoints_max) + " addresses");
+    result.device = query["device"];
+    if (!result.device.empty() && !parse_endpoint(result.device))
+        return fail("device: must be an IP address with a port");
     if (query["probe"].empty()) return result;
     const auto probe = parse_port(query["probe"]);
     if (!probe) return fail("probe: " + probe.error().message);

@@ -1,12 +1,19 @@
 #include "app/setup/request.h"
 
+#include <array>
+#include <functional>
+#include <optional>
+
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/write.hpp>
 
 #include "admin/judgement/words.h"
 #include "app/certificates/handshakes.h"
 #include "app/certificates/pair.h"
 #include "plan/sites/test_request.h"
 #include "runtime/drivers/health_driver.h"
+#include "service/health/visitor_request.h"
 
 namespace scrimp::app {
 namespace {
@@ -25,6 +32,33 @@ service::CheckOutcome run_check_once(const service::Check& check, const Endpoint
     });
     loop.run();
     return outcome;
+}
+
+service::CheckOutcome run_socket_check(const service::Check& check, const std::string& path) {
+    namespace reason = service::reason;
+    boost::asio::io_context loop;
+    boost::asio::local::stream_protocol::socket socket(loop);
+    boost::system::error_code error;
+    socket.connect(path, error);
+    if (error) return {.reason = service::reason_with_words(reason::unreachable, error.message())};
+    // A server may respond before it has read the request, so a failed write decides nothing.
+    boost::asio::write(socket, boost::asio::buffer(service::check_request(check, {})), error);
+    std::string received;
+    std::array<char, 2048> chunk{};
+    std::optional<service::CheckOutcome> outcome;
+    std::function<void(const boost::system::error_code&, std::size_t)> take;
+    take = [&](const boost::system::error_code& failure, std::size_t bytes) {
+        received.append(chunk.data(), bytes);
+        received.resize(std::min(received.size(), service::check_answer_bytes_max));
+        outcome = service::judge_check_answer(check, received);
+        if (outcome) return;
+        if (!failure) return socket.async_read_some(boost::asio::buffer(chunk), take);
+        outcome = {.reason = service::reason_with_words(reason::code_mismatch,
+                                                        service::closed_without_response)};
+    };
+    take({}, 0);
+    loop.run_for(check.timeout);
+    return outcome.value_or(service::CheckOutcome{.reason = std::string(reason::timeout)});
 }
 
 Result<void> try_connection(const Endpoint& to) {

@@ -14,6 +14,10 @@ namespace scrimp::app {
 /// Runs the check, which ignores `to` if it is a command.
 [[nodiscard]] service::CheckOutcome run_check_once(const service::Check& check, const Endpoint& to);
 
+/// Runs a check without TLS at the Unix socket with this path.
+[[nodiscard]] service::CheckOutcome run_socket_check(const service::Check& check,
+                                                     const std::string& path);
+
 /// Whether the port accepts a connection. The error is why not, in a few words.
 [[nodiscard]] Result<void> try_connection(const Endpoint& to);
 

@@ -230,8 +230,7 @@ class SiteDriver {
 
     void probe() {
         const plan::SiteProbe found =
-            probe_site(*site_.application, site_.domain, node_.client, !has_ordered_certificate_);
-        has_ordered_certificate_ |= found.routed.has_value();
+            probe_site(*site_.application, site_.domain, node_, earlier_probes_);
         machine_.handle_verdict(runtime::now(),
                                 plan::judge_site(*site_.application, site_.domain, found));
     }
@@ -293,7 +292,7 @@ class SiteDriver {
     LoginServiceWatch login_services_;
     plan::SiteApply machine_;
     gid_t group_ = 0;  ///< The group that may read the node's files.
-    bool has_ordered_certificate_ = false;
+    EarlierProbes earlier_probes_;
     bool has_loaded_ = false;
 };
 

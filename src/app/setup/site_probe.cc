@@ -9,6 +9,7 @@
 #include "app/setup/invitation.h"
 #include "app/setup/login_check.h"
 #include "app/setup/request.h"
+#include "app/setup/target_check.h"
 #include "problems/site_kinds.h"
 #include "service/acme/steps.h"
 #include "service/application/local.h"
@@ -49,12 +50,12 @@ Result<std::vector<KnownBalancer>> balancers_to_visit(const NodeClient& node) {
 }
 
 void visit_balancer(const service::Application& application, const std::string& domain,
-                    plan::BalancerProbe& probe) {
+                    bool sends_request, plan::BalancerProbe& probe) {
     probe.connection = try_connection(probe.address);
     if (!probe.connection) return;
     if (passes_tls(application)) {
         probe.presented_names = presented_names(probe.address, service::sample_host_of(domain));
-    } else if (has_requests(application) && !is_grpc(application.protocol)) {
+    } else if (sends_request && has_requests(application) && !is_grpc(application.protocol)) {
         const auto response =
             try_request(probe.address, probe.report.tls, domain, paths_of(application).front());
         probe.status = response.map([](const TestResponse& each) { return each.status; });
@@ -62,12 +63,41 @@ void visit_balancer(const service::Application& application, const std::string& 
     }
 }
 
+/// Tests the target if that is still needed, and then the site on one balancer.
+void visit_site(const service::Application& application, const std::string& domain,
+                const LocalNode& node, EarlierProbes& earlier, plan::SiteProbe& site) {
+    using enum plan::TargetState;
+    if (site.target == Untested &&
+        (earlier.has_failed_request || plan::receives_every_request(application))) {
+        site.target = test_target(application, node);
+        earlier.target = site.target.value_or(Untested);
+    }
+    if (!site.target) return;
+    plan::BalancerProbe& probe = site.balancers.back();
+    const auto passed = earlier.passed.find(probe.report.balancer);
+    if (passed != earlier.passed.end() && passed->second.report.tls == probe.report.tls) {
+        probe.status = passed->second.status;
+        probe.cache = passed->second.cache;
+        return;
+    }
+    visit_balancer(application, domain,
+                   site.target != IgnoresGet && plan::allows_proxy_request(application), probe);
+    if (!probe.status || *probe.status >= 500) {
+        earlier.has_failed_request = true;
+    } else if (*probe.status != 0) {
+        earlier.passed[probe.report.balancer] = probe;
+    }
+}
+
 /// A balancer closes a site whose authentication service allows everyone. Waiting does not help.
 Problem closure_problem(const service::Application& application, const std::string& domain,
                         const plan::SiteProbe& site, const NodeClient& node) {
     static constexpr int unavailable = 503;
-    if (std::ranges::none_of(site.balancers,
-                             [](const auto& each) { return each.status == unavailable; }))
+    const bool is_untested =
+        application.options->forward_auth && !plan::allows_proxy_request(application);
+    if (!is_untested && std::ranges::none_of(site.balancers, [](const auto& each) {
+            return each.status == unavailable;
+        }))
         return {};
     const Result<void> rejects = check_login(application, domain, node);
     if (rejects) return {};
@@ -77,16 +107,18 @@ Problem closure_problem(const service::Application& application, const std::stri
 }  // namespace
 
 plan::SiteProbe probe_site(const service::Application& application, const std::string& domain,
-                           const NodeClient& node, bool orders_certificate) {
+                           const LocalNode& local, EarlierProbes& earlier) {
+    const NodeClient& node = local.client;
     if (const Result<void> routed = check_routed(application, node); !routed)
         return {routed, listed_problem(application, node, admin::SiteState::Degraded)};
     const bool has_port = service::uses_port(*application.options);
-    const auto reports =
-        ask_balancers(node, domain, application.listen_port,
-                      has_port ? application.application_port : 0, orders_certificate);
+    const auto reports = ask_balancers(node, domain, application.listen_port,
+                                       has_port ? application.application_port : 0,
+                                       !earlier.has_ordered_certificate);
     const auto balancers = reports.and_then([&](const auto&) { return balancers_to_visit(node); });
     if (!balancers) return {tl::unexpected(balancers.error())};
-    plan::SiteProbe site;
+    earlier.has_ordered_certificate = true;
+    plan::SiteProbe site{.target = earlier.target};
     for (const KnownBalancer& balancer : *balancers) {
         // The tunnel allows only gossip to a balancer, so the request goes to its public address.
         const Endpoint address = balancer.is_tunnelled
@@ -105,8 +137,9 @@ plan::SiteProbe probe_site(const service::Application& application, const std::s
                 .node = balancer.name, .problem = report->problem, .reason = report->probe_reason};
             probe.unreachable = unreachable_problem(application, fault, node);
         }
-        if (plan::needs_visit(application, probe)) visit_balancer(application, domain, probe);
         site.balancers.push_back(std::move(probe));
+        if (plan::needs_visit(application, site.balancers.back()))
+            visit_site(application, domain, local, earlier, site);
     }
     site.problem = closure_problem(application, domain, site, node);
     return site;

@@ -75,9 +75,10 @@ plan::CheckedApplication with_check(const service::Application& application,
 Result<plan::ConnectionsReports> ask_for_connections(const NodeClient& node,
                                                      const plan::ConnectionsRequest& request) {
     return node.view<plan::ConnectionsReports>(
-        fmt::format("/v1/connections?application={}&to={}&probe={}", request.application,
+        fmt::format("/v1/connections?application={}&to={}&probe={}{}", request.application,
                     percent_encoded(fmt::format("{}", fmt::join(request.endpoints, ","))),
-                    request.probe == 0 ? "" : std::to_string(request.probe)));
+                    request.probe == 0 ? "" : std::to_string(request.probe),
+                    request.device.empty() ? "" : "&device=" + percent_encoded(request.device)));
 }
 
 SiteSwitch::SiteSwitch(std::span<const SiteChange> changes, const LocalNode& node,

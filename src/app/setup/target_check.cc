@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +25,8 @@
 #include "runtime/host/scoped_user.h"
 #include "runtime/loop/socket_address.h"
 #include "service/application/local.h"
+#include "service/health/visitor_request.h"
+#include "text/url.h"
 
 namespace scrimp::app {
 namespace {
@@ -76,6 +80,12 @@ Result<service::CheckOutcome> run_target_check(service::Check check,
             return run_check_once(check, {});
         });
     }
+    if (const std::string& path = application.options->application_socket;
+        !path.empty() && check.port == application.application_port) {
+        // The helper that speaks TLS connects only to ports.
+        if (check.tls) check = service::lasting_connection(check);
+        return run_socket_check(check, path);
+    }
     const std::string& host = application.options->application_host;
     Result<Endpoint> to = check.address  ? *check.address
                           : host.empty() ? own_check_address(check.port, node)
@@ -86,6 +96,38 @@ Result<service::CheckOutcome> run_target_check(service::Check check,
     check.accepts_loopback = node.config.load_balancer || node.config.tunnel;
     check.refuses_ipv6_loopback = !node.config.load_balancer;
     return run_check_once(check, *to);
+}
+
+/// The node learns this from the balancers' visits.
+bool has_responded(const service::Application& application, const LocalNode& node) {
+    const auto site = node.client.view<admin::SiteView>(
+        "/v1/site?domain=" + percent_encoded(application.domains.front().text()));
+    return site && std::ranges::count(site->responding, service::instance_name(application)) > 0;
+}
+
+/// Asks the target itself if the node does not know, because sockets are not visited.
+bool responds_to_get(const service::Application& application, const LocalNode& node) {
+    if (has_responded(application, node)) return true;
+    std::optional<plan::TargetCheck> request = plan::target_request(application);
+    if (!request) return false;
+    request->check.statuses = {{200, 999}};
+    const auto outcome = run_target_check(request->check, application, node);
+    return outcome && outcome->well;
+}
+
+/// If the target may ignore the step's request, it passes with an outcome that lacks_response().
+Result<service::CheckOutcome> run_target_step(const plan::TargetCheck& step,
+                                              const service::Application& application,
+                                              const LocalNode& node,
+                                              const std::function<bool()>& expects_response) {
+    auto outcome = run_target_check(step.check, application, node);
+    if (outcome && step.may_be_ignored && service::lacks_response(*outcome) &&
+        !expects_response()) {
+        const auto connection =
+            run_target_check(service::lasting_connection(step.check), application, node);
+        outcome->well = connection && connection->well;
+    }
+    return outcome;
 }
 
 std::string failure_text(const plan::TargetCheck& step, const std::string& reason,
@@ -117,33 +159,42 @@ Result<void> check_listening(const service::Application& application) {
     return {};
 }
 
-/// A firewall may allow the old port only. The tunnel opens a port when it is announced.
+/// A firewall may allow the old target only. The tunnel opens a port when it is announced.
 Result<void> check_from_balancers(const plan::TargetSwitch& change, const LocalNode& node) {
     const service::Application& application = change.after.application;
     if (node.config.tunnel || !service::uses_port(*application.options) ||
-        application.protocol == service::Protocol::Udp ||
-        !application.options->application_host.empty() ||
-        std::ranges::all_of(listening_at(application.application_port, false),
-                            &Endpoint::is_loopback))
+        application.protocol == service::Protocol::Udp)
         return {};
-    const auto reports =
-        ask_for_connections(node.client, {.application = change.before.application.name.text(),
-                                          .probe = application.application_port});
+    const std::string& host = application.options->application_host;
+    const std::uint16_t port = application.application_port;
+    plan::ConnectionsRequest request{.application = change.before.application.name.text()};
+    if (host.empty()) {
+        if (std::ranges::all_of(listening_at(port, false), &Endpoint::is_loopback)) return {};
+        request.probe = port;
+    } else {
+        const Result<Endpoint> device = resolve_target_host(host);
+        if (!device || device->is_loopback()) return {};
+        request.device = Endpoint{.ip = device->ip, .port = port}.text();
+    }
+    const auto reports = ask_for_connections(node.client, request);
     for (const auto& report : reports.value_or(plan::ConnectionsReports()).balancers) {
         if (report.probe_failure.empty()) continue;
-        return fail(fmt::format("{} cannot connect to {} of this machine: {}", report.balancer,
-                                plan::target_name(application), report.probe_failure));
+        return fail(fmt::format("{} cannot connect to {}{}: {}", report.balancer,
+                                plan::target_name(application),
+                                host.empty() ? " of this machine" : "", report.probe_failure));
     }
     return {};
 }
 
-Result<void> run_target_checks(const std::vector<plan::TargetCheck>& steps,
-                               const service::Application& application, const LocalNode& node) {
+/// Removes each step that passes, so that a retry does not repeat a request that was refused.
+Result<void> run_target_checks(std::vector<plan::TargetCheck>& steps,
+                               const service::Application& application, const LocalNode& node,
+                               const std::function<bool()>& expects_response) {
     if (Result<void> listens = check_listening(application); !listens) return listens;
-    for (const plan::TargetCheck& step : steps) {
-        const auto outcome = run_target_check(step.check, application, node);
+    for (; !steps.empty(); steps.erase(steps.begin())) {
+        const auto outcome = run_target_step(steps.front(), application, node, expects_response);
         if (!outcome) return tl::unexpected(outcome.error());
-        if (!outcome->well) return fail(failure_text(step, outcome->reason, application));
+        if (!outcome->well) return fail(failure_text(steps.front(), outcome->reason, application));
     }
     return {};
 }
@@ -170,15 +221,22 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
         retrying.timeout = {};
         omit_commands(steps, command);
     }
+    const std::string first_step = steps.empty() ? "" : steps.front().name;
+    std::optional<bool> replaces_responding;
+    const auto expects_response = [&] {
+        if (!replaces_responding)
+            replaces_responding = responds_to_get(change.before.application, node);
+        return *replaces_responding;
+    };
     bool is_blocked = false;
     const Result<void> passed = retrying.retry([&] {
-        const Result<void> here = run_target_checks(steps, application, node);
+        const Result<void> here = run_target_checks(steps, application, node, expects_response);
         Result<void> result = here.and_then([&] { return check_from_balancers(change, node); });
         is_blocked = here && !result;
         return result;
     });
     if (passed) {
-        if (!steps.empty()) command.report("check", target + " passes " + steps.front().name);
+        if (!first_step.empty()) command.report("check", target + " passes " + first_step);
         return {};
     }
     const Error error{fmt::format(
@@ -186,7 +244,7 @@ Result<void> check_new_target(const plan::TargetSwitch& change, const LocalNode&
         passed.error().message,
         is_blocked ? "Allow that port in the firewall"
                    : "Start or fix the new version, add --timeout if it needs longer to start")};
-    if (!is_blocked) return tl::unexpected(error);
+    if (!is_blocked || !has_port_here(application)) return tl::unexpected(error);
     return tl::unexpected(with_firewall_advice(error, {application.application_port}, node.client));
 }
 
@@ -196,11 +254,28 @@ Result<void> check_planned_target(const plan::TargetSwitch& change, const LocalN
     std::vector<plan::TargetCheck> steps = plan::checks_for_prediction(change.after);
     omit_commands(steps, command);
     if (steps.empty() && application.options->application_socket.empty()) return {};
-    if (const auto works = run_target_checks(steps, application, node); !works)
+    const auto expects_response = [&] { return has_responded(application, node); };
+    if (const auto works = run_target_checks(steps, application, node, expects_response); !works)
         return fail(works.error().message + ". Start or fix the application");
     if (const auto reachable = check_from_balancers(change, node); !reachable)
         return fail(reachable.error().message + ". Allow that port in the firewall");
     return {};
+}
+
+Result<plan::TargetState> test_target(const service::Application& application,
+                                      const LocalNode& node) {
+    using enum plan::TargetState;
+    const std::optional<plan::TargetCheck> request = plan::target_request(application);
+    if (!request) return Untested;
+    const auto outcome = run_target_step(*request, application, node,
+                                         [&] { return has_responded(application, node); });
+    if (!outcome) return Untested;
+    const bool lacks_response = service::lacks_response(*outcome);
+    if (outcome->well) return lacks_response || outcome->status() == 501 ? IgnoresGet : Responds;
+    if (!lacks_response && !outcome->reason.starts_with(service::reason::code_mismatch))
+        return Untested;
+    return fail(failure_text(*request, outcome->reason, application) +
+                ". Check the application's log");
 }
 
 Result<void> check_not_container_name(const std::string& host, std::uint16_t port,

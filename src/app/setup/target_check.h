@@ -7,6 +7,7 @@
 #include "app/setup/command_options.h"
 #include "app/setup/local_node.h"
 #include "base/result.h"
+#include "plan/sites/site_verdict.h"
 #include "plan/sites/target_switch.h"
 
 namespace scrimp::app {
@@ -22,6 +23,11 @@ namespace scrimp::app {
 [[nodiscard]] Result<void> check_planned_target(const plan::TargetSwitch& change,
                                                 const LocalNode& node,
                                                 const CommandOptions& command);
+
+/// Sends plan::target_request(). Fails if the target responds badly, or has stopped responding. A
+/// target that this command cannot connect to stays untested.
+[[nodiscard]] Result<plan::TargetState> test_target(const service::Application& application,
+                                                    const LocalNode& node);
 
 /// Rejects a target such as `web:80` if the image runs in the host's network, where the names of
 /// containers never resolve.

@@ -27,6 +27,7 @@ void visit_fields(StructFields& json, ConnectionsRequest& request) {
     json.required("application", request.application);
     json.unless_empty("endpoints", request.endpoints, {.entries = counted_endpoints_max});
     json.unless_empty("probe", request.probe);
+    json.unless_empty("device", request.device);
 }
 
 static void visit_fields(StructFields& json, EndpointUse& use) {
@@ -72,12 +73,22 @@ ConnectionsReport report_upstreams(std::span<const service::UpstreamStatus> stat
 
 std::optional<Endpoint> probed_endpoint(std::span<const service::UpstreamStatus> statuses,
                                         const std::string& member,
-                                        const ConnectionsRequest& request) {
+                                        const ConnectionsRequest& request,
+                                        const service::RoutingPolicy& policy) {
+    const Result<Endpoint> device = parse_endpoint(request.device);
     const auto found = std::ranges::find_if(statuses, [&](const service::UpstreamStatus& each) {
         return is_requested(each, member, request) && each.routed != nullptr &&
-               each.application->options->application_host.empty();
+               (device || each.application->options->application_host.empty());
     });
-    if (request.probe == 0 || found == statuses.end()) return std::nullopt;
+    if (found == statuses.end()) return std::nullopt;
+    if (device) {
+        service::Application moved = *found->application;
+        moved.options =
+            service::SharedOptions(service::Options{.application_host = device->ip_text()});
+        if (service::device_refusal(policy, moved, false)) return std::nullopt;
+        return *device;
+    }
+    if (request.probe == 0) return std::nullopt;
     return Endpoint{.ip = found->endpoint.ip, .port = request.probe};
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/endpoint.h"
+#include "service/routing/policy.h"
 #include "service/routing/routing_table.h"
 #include "service/routing/upstream_history.h"
 #include "text/struct_fields.h"
@@ -25,6 +26,8 @@ struct ConnectionsRequest {
     std::set<std::string> endpoints{};  ///< The balancer counts its connections to these.
     /// The balancer connects to this port at the machine's own address, unless it is 0.
     std::uint16_t probe = 0;
+    /// The balancer connects to this address and port of a new `application-host` instead.
+    std::string device{};
 };
 
 struct EndpointUse {
@@ -59,9 +62,10 @@ void visit_fields(StructFields& json, ConnectionsReports& reports);
                                                  const ConnectionsRequest& request);
 
 /// The address of the request's probe. There is none unless the balancer already uses the member's
-/// own address for that application, so a member cannot make it connect to any other host.
+/// own address for that application, or `policy` allows the device. A member therefore cannot make
+/// it connect to any other host.
 [[nodiscard]] std::optional<Endpoint> probed_endpoint(
     std::span<const service::UpstreamStatus> statuses, const std::string& member,
-    const ConnectionsRequest& request);
+    const ConnectionsRequest& request, const service::RoutingPolicy& policy = {});
 
 }  // namespace scrimp::plan

@@ -12,6 +12,7 @@
 #include "problems/catalogue.h"
 #include "service/application/local.h"
 #include "service/application/page_path.h"
+#include "service/health/visitor_request.h"
 #include "service/routing/places.h"
 #include "service/routing/site_caches.h"
 
@@ -98,6 +99,9 @@ Result<void> judge_visit(const service::Application& application, const std::str
                 "that balancer too, or make the application listen on the private address");
         return {};
     }
+    if (balancer.status == 0 && has_requests(application)) {
+        if (auto open = check_index_open(application, domain, balancer.report); !open) return open;
+    }
     verdict.findings.push_back({"site", line});
     if (!service::passes_tls(application)) return {};
     const ReportLine warning{
@@ -152,6 +156,12 @@ bool needs_visit(const service::Application& application, const BalancerProbe& b
            certificate_at(application, balancer).order != OrderState::Ordering;
 }
 
+bool allows_proxy_request(const service::Application& application) {
+    const service::Options& options = *application.options;
+    return service::serves_front_page(application) || !options.folder.empty() ||
+           !options.redirect_to.empty();
+}
+
 SiteVerdict judge_site(const service::Application& application, const std::string& domain,
                        const SiteProbe& probe) {
     if (probe.problem) return verdict_for(probe.problem);
@@ -159,10 +169,17 @@ SiteVerdict judge_site(const service::Application& application, const std::strin
     SiteVerdict verdict;
     for (const BalancerProbe& each : probe.balancers) {
         if (each.unreachable) return verdict_for(each.unreachable);
+        if (!probe.target) return {SiteVerdict::Kind::NotYet, probe.target.error()};
         Result<void> works =
             judge_certificate(certificate_at(application, each), each.report.balancer, verdict);
         if (works) works = judge_visit(application, domain, each, verdict);
         if (!works) return {SiteVerdict::Kind::NotYet, works.error()};
+    }
+    if (probe.target == TargetState::IgnoresGet) {
+        verdict.findings.push_back(
+            {"note",
+             "the application accepts connections, but does not respond to GET. That is normal if "
+             "it speaks only WebSocket. Otherwise, check its log, and whether it needs https://"});
     }
     add_cache_note(application, probe, verdict);
     if (service::is_standby(application)) {

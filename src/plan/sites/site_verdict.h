@@ -27,16 +27,20 @@ struct BalancerProbe {
     Endpoint address{};     ///< The address and port to which visitors connect.
     Problem unreachable{};  ///< Set if the balancer cannot connect to the application.
     Result<void> connection{};
-    Result<int> status = 0;  ///< The status of a test request, or 0 if the protocol has none.
+    Result<int> status = 0;  ///< The status of a test request, or 0 if none was sent.
     std::vector<service::Domain>
         presented_names{};  ///< The certificate's names, for `tls-passthrough`.
     proxy::CacheOutcome cache = proxy::CacheOutcome::Unknown;  ///< From the test request.
 };
 
+/// What a GET shows that is sent directly to the target.
+enum class TargetState : std::uint8_t { Untested, Responds, IgnoresGet };
+
 struct SiteProbe {
     Result<void> routed{};  ///< Fails unless the application is healthy and every proxy has it.
     Problem problem{};      ///< The cause of that failure, if the node knows it.
     std::vector<BalancerProbe> balancers{};
+    Result<TargetState> target = TargetState::Untested;
 };
 
 struct SiteVerdict {
@@ -56,6 +60,10 @@ struct SiteVerdict {
 /// Returns false if the verdict does not depend on a connection to this balancer.
 [[nodiscard]] bool needs_visit(const service::Application& application,
                                const BalancerProbe& balancer);
+
+/// Returns false if a request through the proxy would reach the application at the site's own path,
+/// where it may have an effect.
+[[nodiscard]] bool allows_proxy_request(const service::Application& application);
 
 [[nodiscard]] SiteVerdict judge_site(const service::Application& application,
                                      const std::string& domain, const SiteProbe& probe);

@@ -31,6 +31,18 @@ TEST(SiteVerdicts, require_a_local_target_to_work_only_on_its_own_balancer) {
     EXPECT_EQ(kind_of({.is_self = true, .status = 503}, "127.0.0.1"), Kind::NotYet);
 }
 
+TEST(SiteVerdicts, accept_a_target_that_ignores_get_but_not_one_that_fails) {
+    const auto applications =
+        tests::applications_of({"{'name':'a','domains':['a.x'],'application-port':80}"});
+    const auto verdict = [&](const Result<TargetState>& target) {
+        return judge_site(applications.front(), "a.x",
+                          {.balancers = {BalancerProbe()}, .target = target});
+    };
+    EXPECT_EQ(verdict(TargetState::IgnoresGet).kind, Kind::Works);
+    EXPECT_EQ(verdict(TargetState::IgnoresGet).findings.back().topic, "note");
+    EXPECT_EQ(verdict(fail("status 500")).kind, Kind::NotYet);
+}
+
 TEST(SiteVerdicts, say_once_why_the_front_page_is_not_cached) {
     const auto notes = [](const std::string& cache, int status) {
         const auto applications = tests::applications_of(

@@ -95,7 +95,7 @@ TEST_F(SwitchDrainTest, ignores_other_instances_and_the_addresses_of_other_balan
               Kind::Drained);
 }
 
-TEST(ConnectionsReports, probe_only_the_address_of_the_member_that_asks) {
+TEST(ConnectionsReports, probe_only_the_address_of_the_member_that_asks_or_an_allowed_device) {
     const auto applications = tests::applications_of(
         {"{'name':'shop','domains':['a.x'],'application-port':80}",
          "{'name':'nas','domains':['b.x'],'application-port':80,'application-host':'10.0.0.7'}"});
@@ -105,6 +105,13 @@ TEST(ConnectionsReports, probe_only_the_address_of_the_member_that_asks) {
     EXPECT_EQ(probed_endpoint(statuses, "b1", {"shop", {}, 81}), *parse_ip("10.0.0.2", 81));
     EXPECT_FALSE(probed_endpoint(statuses, "b1", {"nas", {}, 81}));
     EXPECT_FALSE(probed_endpoint(statuses, "b2", {"shop", {}, 81}));
+    const service::RoutingPolicy policy{.device_networks = {*parse_network("10.0.0.0/24")}};
+    const auto device = [&](const char* member, const char* address) {
+        return probed_endpoint(statuses, member, {"nas", {}, 0, address}, policy);
+    };
+    EXPECT_EQ(device("b1", "10.0.0.8:81"), *parse_ip("10.0.0.8", 81));
+    EXPECT_FALSE(device("b1", "10.0.1.8:81"));
+    EXPECT_FALSE(device("b2", "10.0.0.8:81"));
     const ConnectionsReport report = report_upstreams(statuses, "b1", {"shop", {"10.0.0.7:80"}});
     EXPECT_EQ(report.upstreams, std::set<std::string>{"10.0.0.2:80"});
     EXPECT_EQ(report.endpoints.at(0).applications, std::set<std::string>{"nas"});

@@ -29,14 +29,6 @@ std::string check_name(const service::Check& check) {
     return fmt::format("the health check ({})", service::name_of(check.kind, check.tls));
 }
 
-/// The command sends such a request through the proxy after the switch, and rolls the switch back
-/// if the status is 500 or more. By then visitors have received that status too.
-std::optional<TargetCheck> visitor_request(const service::Application& application) {
-    const auto request = service::visitor_request(application, "scrimplb-serve");
-    if (!request) return std::nullopt;
-    return TargetCheck{*request, "a test request (GET " + request->path + ")"};
-}
-
 bool is_on_this_machine(const service::Application& application, const NetworkFacts& network) {
     const std::string& host = application.options->application_host;
     const Result<Endpoint> address = parse_ip(host);
@@ -61,6 +53,20 @@ std::vector<TargetCheck> target_checks(const CheckedApplication& target,
 }
 
 }  // namespace
+
+std::optional<TargetCheck> target_request(const service::Application& application) {
+    auto request = service::visitor_request(application, "scrimplb-serve");
+    if (!request) return std::nullopt;
+    request->statuses.push_back({501, 501});  // The application runs, and does not implement GET.
+    request->keeps_head = true;
+    return TargetCheck{*request, "a test request (GET /)", true};
+}
+
+bool receives_every_request(const service::Application& application) {
+    const service::Options& options = *application.options;
+    return !has_guard(options) && !options.www && options.redirects.empty() &&
+           !is_standby(application);
+}
 
 bool has_other_target(const service::Application& a, const service::Application& b) {
     return a.application_port != b.application_port ||
@@ -104,7 +110,7 @@ std::string target_name(const service::Application& application) {
 }
 
 std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change) {
-    const auto request = visitor_request(change.after.application);
+    const auto request = target_request(change.after.application);
     std::vector<TargetCheck> checks = target_checks(change.after, request);
     if (!request) return checks;
     for (const service::Application& site : change.dependents) {
@@ -122,11 +128,9 @@ std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change) {
 }
 
 std::vector<TargetCheck> checks_for_prediction(const CheckedApplication& planned) {
-    const service::Options& options = *planned.application.options;
-    const bool receives_request = !has_guard(options) && !options.www &&
-                                  options.redirects.empty() && !is_standby(planned.application);
-    return target_checks(planned,
-                         receives_request ? visitor_request(planned.application) : std::nullopt);
+    return target_checks(planned, receives_every_request(planned.application)
+                                      ? target_request(planned.application)
+                                      : std::nullopt);
 }
 
 std::string stale_check_warning(const TargetSwitch& change) {

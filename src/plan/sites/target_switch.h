@@ -42,14 +42,22 @@ switched_instances(std::span<const service::Application> before,
 struct TargetCheck {
     service::Check check;
     std::string name;  ///< For messages, such as "the health check (GET /healthz)".
+    /// A target that has never responded to GET passes without a response.
+    bool may_be_ignored = false;
 };
 
+/// Returns the GET of "/" with which a command tests a target, if the target accepts one.
+[[nodiscard]] std::optional<TargetCheck> target_request(const service::Application& application);
+
+/// Returns false if the proxy or another backend may respond to a request for the site instead.
+[[nodiscard]] bool receives_every_request(const service::Application& application);
+
 /// The checks that the new target must pass, in order: a TCP connection, the site's health check,
-/// and a request like a visitor's. Each is left out where it does not apply.
+/// and target_request(). Each is left out where it does not apply.
 [[nodiscard]] std::vector<TargetCheck> checks_for_switch(const TargetSwitch& change);
 
-/// Returns the checks whose failure would also make a request through the proxy fail. The request
-/// like a visitor's is left out if the proxy or another backend may respond to it instead.
+/// Returns the checks whose failure would also make a request through the proxy fail. The
+/// target_request() is left out unless receives_every_request().
 [[nodiscard]] std::vector<TargetCheck> checks_for_prediction(const CheckedApplication& planned);
 
 /// A warning if the health check does not follow the new target, so that stopping the old version

@@ -35,7 +35,7 @@ TEST(TargetSwitch, always_tests_the_new_port_itself) {
     EXPECT_EQ(names_of_checks("", tcp), CheckNames{request});
     EXPECT_EQ(names_of_checks("", std::nullopt), CheckNames{request});
     EXPECT_EQ(names_of_checks("", http), (CheckNames{"the health check (GET /up)", request}));
-    EXPECT_EQ(names_of_checks("'paths':['/api']", tcp), CheckNames{"a test request (GET /api)"});
+    EXPECT_EQ(names_of_checks("'paths':['/api']", tcp), CheckNames{request});
     EXPECT_EQ(names_of_checks("'paths':['/api'],'strip-prefix':true", tcp), CheckNames{request});
     EXPECT_EQ(names_of_checks("'proxy-protocol':true,'protocol':'tcp'", tcp),
               CheckNames{connection});
