@@ -117,6 +117,12 @@ TEST(ProxyTraffic, names_a_reason_only_while_next_to_nothing_is_cached) {
     EXPECT_EQ(counted.of("web").since_copy, std::nullopt);
 }
 
+TEST(ProxyTraffic, does_not_count_the_test_request_of_a_command) {
+    Counted counted(nginx_traffic());
+    counted.hear("scrimp: 1|scrimp_web|500|10.0.0.1:80|500|0.004|170|own");
+    EXPECT_EQ(counted.of("web").requests, 0U);
+}
+
 TEST(ProxyTraffic, counts_requests_and_attempts_of_nginx) {
     Counted counted(nginx_traffic());
     counted.hear(nginx_line("http://scrimp_shop|200|10.0.0.1:80|200|0.004"));

@@ -104,7 +104,7 @@ namespace {
 
 constexpr std::string_view log_format =
     "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site|$status|"
-    "$upstream_addr|$upstream_status|$upstream_header_time|$bytes_sent{}';";
+    "$upstream_addr|$upstream_status|$upstream_header_time|$bytes_sent{}$scrimp_own';";
 
 std::string log_line(const RenderOptions& options) {
     return fmt::format(
@@ -126,6 +126,9 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_
         text.line(
             R"(map '' $scrimp_hop { default "$upstream_cache_status $sent_http_x_cache_reason"; })");
     }
+    text.open(R"(map "$request_method $http_user_agent" $scrimp_own)");
+    text.line(fmt::format(R"("~^GET scrimplb-(?:serve|explain)$" {};)", nginx_own_request_mark));
+    text.close();
     text.line(fmt::format(log_format,
                           closes_before_reload(options) ? " $http2$connection_requests" : "",
                           has_caches ? "|$scrimp_hop" : ""));

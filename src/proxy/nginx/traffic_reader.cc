@@ -66,6 +66,7 @@ CacheOutcome cache_outcome_of(std::string_view status, std::string_view source,
 class NginxTrafficReader final : public TrafficReader {
   public:
     void read(Instant now, std::string_view text, TrafficCounts& traffic) override {
+        if (text.ends_with(nginx_own_request_mark)) return;
         const std::size_t begin = text.find(log_tag);
         if (begin == std::string_view::npos) return;
         text.remove_prefix(begin + log_tag.size());
