@@ -12,6 +12,7 @@ constexpr std::string_view beginning = "The http block of nginx sets:";
 constexpr std::string_view body_size = " client_max_body_size";
 constexpr std::string_view bucket_size = " server_names_hash_bucket_size";
 constexpr std::string_view header_size = " large_client_header_buffers";
+constexpr std::string_view http2_field_size = " http2_max_field_size";
 constexpr std::string_view variables_size = " variables_hash_max_size";
 constexpr std::string_view connection_limit = " limit_conn";
 constexpr std::string_view lifetime_ms = " keepalive_time in ms ";
@@ -59,6 +60,7 @@ std::optional<NginxHttp> read_sentence(std::string_view text, std::string_view m
         return NginxHttp{.limits_bodies = has(body_size),
                          .sizes_buckets = has(bucket_size),
                          .sizes_headers = has(header_size),
+                         .sizes_http2_fields = has(http2_field_size),
                          .limits_connections = has(connection_limit),
                          .needs_stream_block = has(stream_block),
                          .limits_streams = has(stream_limit),
@@ -82,6 +84,7 @@ std::string nginx_http_sentence(const NginxHttp& http) {
     if (http.limits_bodies) sentence += body_size;
     if (http.sizes_buckets) sentence += bucket_size;
     if (http.sizes_headers) sentence += header_size;
+    if (http.sizes_http2_fields) sentence += http2_field_size;
     if (http.limits_connections) sentence += connection_limit;
     if (http.needs_stream_block) sentence += stream_block;
     if (http.limits_streams) sentence += stream_limit;

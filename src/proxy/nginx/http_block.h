@@ -28,6 +28,7 @@ struct NginxHttp {
     bool limits_bodies = false;       ///< client_max_body_size.
     bool sizes_buckets = false;       ///< server_names_hash_bucket_size.
     bool sizes_headers = false;       ///< large_client_header_buffers.
+    bool sizes_http2_fields = false;  ///< http2_max_field_size.
     bool limits_connections = false;  ///< limit_conn.
     /// nginx reads our file for the main block, and the operator has no stream block.
     bool needs_stream_block = false;

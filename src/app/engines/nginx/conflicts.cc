@@ -196,11 +196,13 @@ namespace {
 constexpr std::string_view body_size = "client_max_body_size";
 constexpr std::string_view bucket_size = "server_names_hash_bucket_size";
 constexpr std::string_view header_size = "large_client_header_buffers";
+constexpr std::string_view http2_field_size = "http2_max_field_size";
 constexpr std::string_view variables_size = "variables_hash_max_size";
 constexpr std::string_view connection_limit = "limit_conn";
 constexpr std::string_view connection_lifetime = "keepalive_time";
-constexpr std::array read_directives = {body_size,      bucket_size,      header_size,
-                                        variables_size, connection_limit, connection_lifetime};
+constexpr std::array read_directives = {body_size,          bucket_size,    header_size,
+                                        http2_field_size,   variables_size, connection_limit,
+                                        connection_lifetime};
 
 std::optional<std::chrono::milliseconds> short_lifetime_of(const NginxDirective& directive) {
     if (directive.parameters.empty()) return std::nullopt;
@@ -225,6 +227,7 @@ proxy::NginxHttp read_nginx_http(const std::string& main, const std::string& tar
         if (name == body_size) http.limits_bodies = true;
         if (name == bucket_size) http.sizes_buckets = true;
         if (name == header_size) http.sizes_headers = true;
+        if (name == http2_field_size) http.sizes_http2_fields = true;
         if (name == variables_size) http.sizes_variables = true;
         if (name == connection_limit) http.limits_connections = true;
         if (name == connection_lifetime) http.short_lifetime = short_lifetime_of(setting.directive);
