@@ -27,6 +27,7 @@ namespace {
 constexpr std::uint32_t reads_at_handshakes_since = 1'015'009;
 constexpr std::uint32_t rejects_handshakes_since = 1'019'004;
 constexpr std::uint32_t takes_openssl_commands_since = 1'019'004;
+constexpr std::uint32_t shares_header_limits_since = 1'019'007;
 constexpr std::uint32_t offers_tls_1_3_since = 1'023'004;
 constexpr std::uint32_t caches_certificates_since = 1'027'004;
 
@@ -462,6 +463,12 @@ void NginxTls::write_listen(Text& text, std::uint16_t port, bool is_default) con
         write_nginx_listen(text, options_, port, parameters);
     }
     if (directive) text.line("http2 on;");
+    if (nginx_version(options_) < shares_header_limits_since &&
+        !nginx_http(options_).sizes_http2_fields) {
+        // These match the limits of write_header_size(). nginx's own are 4 kB and 16 kB.
+        text.line("http2_max_field_size 32k;");
+        text.line("http2_max_header_size 128k;");
+    }
 }
 
 void NginxTls::write(Text& text, Choice certificate) const {

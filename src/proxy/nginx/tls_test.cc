@@ -417,6 +417,23 @@ TEST(NginxTls, spells_http2_and_the_profile_as_asked) {
     EXPECT_TRUE(check_nginx_rendering(later, options));
 }
 
+TEST(NginxTls, raises_the_separate_limits_of_http2_only_where_they_exist) {
+    auto options = options_with({});
+    const auto raises = [&options](std::uint32_t version) {
+        options.proxy_version = version;
+        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        EXPECT_TRUE(check_nginx_rendering(text, options));
+        // The operator's http block may have the directive too, so ours is in the server blocks.
+        EXPECT_EQ(text.find("\nhttp2_max_"), std::string::npos);
+        return text.find("    http2_max_field_size 32k;\n") != std::string::npos;
+    };
+    EXPECT_TRUE(raises(1'018'000));
+    EXPECT_TRUE(raises(1'019'006));
+    EXPECT_FALSE(raises(1'019'007));
+    options.learned = nginx_http_sentence({.sizes_http2_fields = true});
+    EXPECT_FALSE(raises(1'018'000));
+}
+
 TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
     auto options = options_with({});
     for (const auto& [version, renews] :
