@@ -14,6 +14,7 @@ import urllib.parse
 from harness import nginx
 from harness.contract import probe_rows, rows_of
 from harness.node import scrimplb
+from harness.process import run
 from harness.request_case import CLIENT, ENGINE, OPEN, SITE, RequestCase
 from harness.wait import wait_until
 
@@ -138,6 +139,13 @@ class Contract(RequestCase):
         for cookie in (f"sso={'x' * 14_000}", "; ".join(f"c{i}={'x' * 1000}" for i in range(14))):
             self.assertEqual(self.told({"Cookie": cookie})["cookie"], cookie)
             self.assertEqual(self.get_plain(OPEN, headers={"Cookie": cookie})[0], 301)
+        # HTTP/2 compresses headers, and its limits are separate in older versions of nginx.
+        token, port = os.urandom(7000).hex(), self.cluster.nginx.https_port
+        for path, value in (("/", token), (f"/?state={token[:6000]}", "a")):
+            said = run("curl", "-sk", "--http2", "-w", " %{http_version} %{http_code}",
+                       "-H", f"Authorization: {value}", "--resolve", f"{OPEN}:{port}:127.0.0.1",
+                       f"https://{OPEN}:{port}{path}")
+            self.assertEqual(said.split()[-2:], ["2", "200"])
 
     def probe_long_header(self):
         """The answer's head comes with the beginning of a large body."""
