@@ -6,6 +6,7 @@ Reloads are counted in nginx's own error log, worker generations by process id.
 import datetime
 import json
 import os
+import pathlib
 import re
 import resource
 
@@ -14,6 +15,9 @@ from .proxy import Proxy, read, version_of
 from .wait import reload_probes, wait_until
 
 NGINX = os.environ.pop("NGINX", "/usr/sbin/nginx")  # nginx has a use of its own for it.
+if os.environ.get("SCRIMP_OLDEST"):
+    NGINX = str(pathlib.Path(__file__).resolve().parents[3] / "build/oldest-nginx/usr/bin/nginx")
+    os.environ["PATH"] = f"{os.path.dirname(NGINX)}:{os.environ['PATH']}"
 
 STREAM_MODULE = os.path.normpath(f"{NGINX}/../../lib/nginx/modules/ngx_stream_module.so")
 """Debian's, of the package libnginx-mod-stream, or conda-forge's; others build it in."""
@@ -54,6 +58,11 @@ def version():
     return version_of(NGINX, "-v")
 
 
+def log_option(path):
+    """nginx before 1.19.5 lacks this option, and reports errors at its start to standard error."""
+    return ["-e", path] if version() > (1, 19) else []
+
+
 class Nginx(Proxy):
     generator = "nginx"
 
@@ -82,7 +91,7 @@ class Nginx(Proxy):
                 "stream-target": self.stream_target}
 
     def command(self):
-        return [NGINX, "-p", self.prefix, "-c", self.main, "-e", self.error_log]
+        return [NGINX, "-p", self.prefix, "-c", self.main, *log_option(self.error_log)]
 
     def is_up(self):
         return os.path.exists(os.path.join(self.prefix, "nginx.pid")) and self.workers()
@@ -117,7 +126,7 @@ class Nginx(Proxy):
                 "{candidate}", "{target}"]
 
     def test_command(self):
-        return [NGINX, "-t", "-p", self.prefix, "-c", self.main, "-e", "stderr"]
+        return [NGINX, "-t", "-p", self.prefix, "-c", self.main, *log_option("stderr")]
 
     def log(self):
         return read(self.error_log)
