@@ -20,7 +20,7 @@ from harness.authority import Authority
 from harness.contract import probe_rows
 from harness.echo import Echo
 from harness.network import free_port
-from harness.nginx import NGINX
+from harness.nginx import NGINX, version
 from harness.node import application, scrimplb
 from harness.request_case import CLIENT, ENGINE, SITE, STRANGER, RequestCase
 from harness.stand_in import StandIn
@@ -448,8 +448,10 @@ class FrontContract(RequestCase):
                                               ['Basic realm="sso"']),
                                              ("mute", 403, "Set-Cookie", None)):
             answer, questions = self.visit(session, "/?code=once")
+            # nginx 1.18 cannot tell one cookie from several (docs/nginx.md).
+            asks_again = status == 302 and ENGINE == "nginx" and version() < (1, 19)
             self.assertEqual((answer.status, answer.headers.get_all(name), questions),
-                             (status, value, 1), session)
+                             (status, value, 1 + asks_again), session)
 
     def test_a_login_service_is_asked_by_tls_and_verified_if_it_says_so(self):
         self.assertEqual(self.reached("by-tls", headers=SESSION)["headers"]["remote-user"], "ann")
