@@ -208,6 +208,14 @@ fetch_kernel() {
     mv $folder build/kernel
 }
 
+fetch_oldest_nginx() {
+    [ ! -d build/oldest-nginx ] || return 0
+    install_missing debian-archive-keyring
+    scripts/oldest_nginx.sh build/oldest-nginx ||
+        echo "./dev: the tests with nginx 1.18 will fail. If your mirror no longer has Debian 11," \
+            "set SCRIMP_DEBIAN_ARCHIVE to the URL of one that does" >&2
+}
+
 # Downloads the system that SmallServer in tests/e2e/harness/machines/qemu.py boots.
 fetch_server_image() {
     install_missing qemu-system-x86 e2fsprogs mmdebstrap

@@ -18,7 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 TABLE = ROOT / "tests" / "suites.txt"
 JOBS = ("main", "ci", "nightly", "compilers", "systems", "aws", "full")
 ENGINES = ("nginx", "haproxy", "caddy")
-FLAGS = ("alone", "full", "slow", "optimized", "packages")
+FLAGS = ("alone", "full", "slow", "optimized", "packages", "oldest")
 SETTINGS = ("needs", "release", "lock", "shards")
 PARALLEL_SUITES = 4
 """Suites mostly wait, so this many share two CPUs well."""
@@ -65,7 +65,7 @@ class Suite:
 
     @property
     def environment(self) -> list[str]:
-        implied = {"full": "SCRIMP_WHOLE=1", "slow": "SCRIMP_ALL=1"}
+        implied = {"full": "SCRIMP_WHOLE=1", "slow": "SCRIMP_ALL=1", "oldest": "SCRIMP_OLDEST=1"}
         words = (implied.get(option, option) for option in self.options)
         return [word for word in words if word[0].isupper()]
 
@@ -158,8 +158,7 @@ def needs_of(suite: Suite) -> Iterator[str]:
             yield f"file tests/{suite.folder}/{name.partition('.')[0]}.py"
     if {"optimized", "packages", "full"} & set(suite.options):
         yield "optimized"
-    if "packages" in suite.options:
-        yield "packages"
+    yield from (flag for flag in ("packages", "oldest") if flag in suite.options)
     yield from (f"program {program}" for program in suite.programs)
     yield from (f"release {commit}" for commit in suite.values("release"))
     yield from (f"build {build.replace(':', ' ')}" for build in suite.values("needs"))

@@ -183,6 +183,7 @@ install_for_job() {
         setup test
         setup_suite "${files[@]}"
     fi
+    if is_needed oldest; then fetch_oldest_nginx; fi
 }
 
 # follow_build PID LOG: shows the progress of a build in the background, and fails if the build does.
