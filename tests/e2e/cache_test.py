@@ -17,6 +17,7 @@ from concurrent.futures import ThreadPoolExecutor
 from harness.cached_site import (ALICE, BLOG, BOB, BROWSER, HOUR, SECOND, CachedSiteCase,
                                  outlast_a_second, page)
 from harness.cluster import ENGINES, Cluster
+from harness.node import application
 from harness.wait import wait_until
 
 PUBLIC = "Cache-Control: public, max-age=3600"
@@ -354,6 +355,15 @@ class Ends(CachedSiteCase):
             self.run_on(self.backend, "unset", site, "allow")
             self.assertEqual([self.origin(url) for _ in range(2)], ["MISS", "HIT"])
 
+    def test_the_copies_are_deleted_with_the_last_cache(self):
+        self.serve(cache=True)
+        url = self.stored(HOUR)
+        wait_until(lambda: self.origin(url) == "HIT", 20, "the copy is stored")
+        self.assertTrue(any(self.cache_folder().glob("??/*")))
+        self.run_on(self.backend, "unset", BLOG, "cache")
+        copies = self.cache_folder().glob("??/*")
+        self.assertEqual([each for each in copies if url.encode() in each.read_bytes()], [])
+
     def test_maintenance_and_removal_end_the_copies(self):
         notice = pathlib.Path(self.cluster.directory, "maintenance.html")
         notice.write_text("<p>Back soon</p>")
@@ -471,11 +481,17 @@ class FullDisk(CachedSiteCase):
     def test_a_full_disk_costs_only_the_cache(self):
         if os.geteuid() != 0:
             self.skipTest("only root may mount a file system")
-        folder = self.cache_folder()
+        folder = self.cache_folder(slot=1)
         folder.mkdir()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=300m", "none", folder], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", folder], check=True)
-        self.serve(cache=True)
+        self.serve()
+        # This site takes the first folder, which is on another disk.
+        first = application("a", self.cluster.nginx.https_port, self.blog.port, ["a.scrimp.test"])
+        self.site_file.with_name("a.json").write_text(json.dumps({**first, "cache": True}))
+        self.run_on(self.backend, "reload")
+        self.run_on(self.backend, "set", BLOG, "cache", "true")
+        self.cluster.wait_quiet()
         self.assertEqual(self.origin(self.stored(HOUR)), "HIT")
         self.assertNotIn("nearly full", self.run_on(self.cluster.balancer, "status"))
         subprocess.run(["mount", "-o", "remount,size=8k", folder], check=True)

@@ -3,6 +3,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "problems/node_kinds.h"
+#include "proxy/generator/cache_folders.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "service/routing/site_caches.h"
@@ -29,12 +31,18 @@ bool has_full_disk(const std::string& directory) {
         disk.f_files > 0 ? std::optional<std::uint64_t>(disk.f_favail) : std::nullopt);
 }
 
-/// Returns whether the disk is nearly full, and creates or removes the file accordingly.
-Result<bool> pause_if_full(const proxy::CacheFiles& paths) {
-    if (has_full_disk(paths.directory))
-        return runtime::write_file(paths.pause_file, "").map([] { return true; });
-    ::unlink(paths.pause_file.c_str());
-    return false;
+struct FullCacheDisk {
+    std::string folder;
+    Result<void> paused;
+};
+
+/// Creates the file if the disk of one of the folders is nearly full, and otherwise removes it.
+Result<std::optional<FullCacheDisk>> pause_if_full(const std::set<std::string>& folders,
+                                                   const std::string& pause_file) {
+    if (const auto full = std::ranges::find_if(folders, has_full_disk); full != folders.end())
+        return FullCacheDisk{*full, runtime::write_file(pause_file, "")};
+    ::unlink(pause_file.c_str());
+    return std::nullopt;
 }
 
 }  // namespace
@@ -44,27 +52,38 @@ CacheSpaceWatch::CacheSpaceWatch(boost::asio::io_context& loop, runtime::FileThr
     : files_(files), paths_(std::move(paths)), timer_(loop, [this](Instant) { check(); }) {}
 
 void CacheSpaceWatch::handle_table(const service::RoutingTable& table) {
-    const bool is_needed = !paths_.pause_file.empty() && service::has_caches(table);
-    if (std::exchange(is_needed_, is_needed) == is_needed) return;
+    if (paths_.pause_file.empty()) return;
+    const bool was_idle = std::exchange(folders_, {}).empty();
+    for (const auto* const routes : {&table.routes, &table.offline}) {
+        for (const service::Route& route : *routes) {
+            if (route.cache.epoch != 0)
+                folders_.insert(proxy::cache_folder(paths_.directory, route.cache.slot));
+        }
+    }
+    if (folders_.empty() == was_idle) return;
     problem_ = {};
-    timer_.arm(is_needed ? runtime::now() : never);
+    timer_.arm(was_idle ? runtime::now() : never);
 }
 
 void CacheSpaceWatch::check() {
-    const auto take = [this](const Result<bool>& is_full) {
-        if (!is_needed_) return;
+    const auto take = [this](const Result<std::optional<FullCacheDisk>>& found) {
+        const std::optional<FullCacheDisk> full = found.value_or(std::nullopt);
+        if (folders_.empty()) return;
         timer_.arm(runtime::now() + space_check_interval);
         const bool was_reported = static_cast<bool>(std::exchange(problem_, {}));
-        if (is_full && !*is_full) return;
+        if (!full) return;
         problem_ = {
-            &problems::disk_failing, paths_.directory,
-            fmt::format("The disk with {} is nearly full. {}", paths_.directory,
-                        is_full ? "The cache stores nothing."
-                                : "The cache cannot be paused: " + is_full.error().message),
+            &problems::disk_failing, full->folder,
+            fmt::format("The disk with {} is nearly full. {}", full->folder,
+                        full->paused
+                            ? "The cache stores nothing."
+                            : "The cache cannot be paused: " + full->paused.error().message),
             fmt::format("Free at least {} MB on that disk.", service::cache_free_megabytes_min)};
         if (!was_reported) runtime::log_warning(problem_.text());
     };
-    files_.run([paths = paths_] { return pause_if_full(paths); }, take);
+    files_.run(
+        [folders = folders_, file = paths_.pause_file] { return pause_if_full(folders, file); },
+        take);
 }
 
 }  // namespace scrimp::app

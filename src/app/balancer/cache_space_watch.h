@@ -2,6 +2,9 @@
 // break off each response that it fails to store.
 #pragma once
 
+#include <set>
+#include <string>
+
 #include <boost/asio/io_context.hpp>
 
 #include "problems/problem.h"
@@ -17,7 +20,7 @@ class CacheSpaceWatch {
     CacheSpaceWatch(boost::asio::io_context& loop, runtime::FileThread& files,
                     proxy::CacheFiles paths);
 
-    /// The disk is checked only while the table has a cache.
+    /// Only the folders of the table's caches are checked.
     void handle_table(const service::RoutingTable& table);
     [[nodiscard]] const Problem& problem() const { return problem_; }
 
@@ -26,7 +29,7 @@ class CacheSpaceWatch {
 
     runtime::FileThread& files_;
     proxy::CacheFiles paths_;
-    bool is_needed_ = false;
+    std::set<std::string> folders_;
     Problem problem_;
     runtime::DeadlineTimer timer_;
 };

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
+#include "proxy/generator/cache_folders.h"
 #include "proxy/nginx/cache_judge.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/cache_requests.h"
@@ -53,10 +54,7 @@ void write_zones(Text& text, const RenderOptions& options, const service::Routin
     // nginx deletes the files that earlier sites have left in unused slots.
     for (std::uint32_t slot = 0; slot <= (*used.rbegin() | 3U); ++slot) {
         const bool is_used = used.contains(slot);
-        // These must not be subfolders. Workers could replace one with a link, and nginx's master
-        // would then give them its target.
-        const std::string folder =
-            nginx_cache_files(options).directory + (slot == 0 ? "" : fmt::format("-{}", slot));
+        const std::string folder = cache_folder(nginx_cache_files(options).directory, slot);
         text.line(fmt::format(
             "proxy_cache_path {} levels=2 keys_zone=scrimp_cache_{}:{}m max_size={}m{} inactive=3d "
             "manager_files=1000 use_temp_path=off;",

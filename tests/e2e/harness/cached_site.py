@@ -161,9 +161,9 @@ class CachedSiteCase(ClusterCase):
         self.assertEqual(self.origin(url), "MISS")
         return url
 
-    def cache_folder(self):
+    def cache_folder(self, slot=0):
         target = pathlib.Path(self.cluster.nginx.target)
-        return target.with_name(f".{target.name}.cache")
+        return target.with_name(f".{target.name}.cache" + (f"-{slot}" if slot else ""))
 
     def send(self, url, *headers):
         """Returns a connection on which the request is under way."""
