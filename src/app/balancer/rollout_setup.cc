@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "app/activation/helper_certificates.h"
+#include "app/balancer/unused_caches.h"
 #include "app/cluster/advertised_address.h"
 #include "app/config/sections.h"
 #include "app/engines/engines.h"
@@ -279,6 +280,10 @@ Result<void> place_extra_files(const proxy::Generator& generator, const proxy::S
         }
     }
     remove_unread(target, read);
+    if (generator.cache_files != nullptr && *text && before) {
+        remove_unused_caches(generator.cache_files({.target_path = target}).directory, **text,
+                             before->value_or(""));
+    }
     return {};
 }
 

@@ -74,7 +74,8 @@ struct FoundConfigs {
 // file that only the previous configuration needs is kept for a day, by its modification time,
 // since old workers read it until they exit.
 
-/// Call this before the text at `swap.from` replaces the one at `swap.to`.
+/// Call this before the text at `swap.from` replaces the one at `swap.to`. It also deletes the
+/// copies of caches that this text no longer has.
 [[nodiscard]] Result<void> place_extra_files(const proxy::Generator& generator,
                                              const proxy::SwapFile& swap,
                                              const runtime::FileReaders& readers);
