@@ -57,11 +57,13 @@ class Shares(CachedSiteCase):
             return sum(each.stat().st_size for each in self.cache_folder().glob("??/*.*")) >> 20
 
         endless = {"chunked": 1, "endless": 1, "size": 100_000}
-        with self.send(page(HOUR, "Content-Type: application/json", **endless)) as connection:
-            response = http.client.HTTPResponse(connection)
-            response.begin()
-            self.assertEqual(len(response.read(50_000_000)), 50_000_000)
-            self.assertEqual(megabytes(), 0)
+        for download in ("Content-Type: application/json", "Content-Type: image/tiff",
+                         "Content-Disposition: attachment; filename=all.html"):
+            with self.send(page(HOUR, download, **endless)) as connection:
+                response = http.client.HTTPResponse(connection)
+                response.begin()
+                self.assertEqual(len(response.read(50_000_000)), 50_000_000)
+                self.assertEqual(megabytes(), 0)
         with self.send(page(HOUR, **endless)) as connection:
             self.assertIn(b" 200 ", connection.recv(100))
         wait_until(lambda: megabytes() >= 31, 60, "the page is being stored")

@@ -211,6 +211,14 @@ class Responses(CachedSiteCase):
                 self.assertEqual(response.read(14), b"v1 for anybody")  # The stream is still open.
         self.assertEqual(self.origin(self.stored(), method="POST", body=bytes(3_000_000)), "BYPASS")
 
+    def test_an_image_of_unknown_length_is_stored_only_as_part_of_a_page(self):
+        self.serve(cache=True)
+        self.blog.ends_streams.set()
+        url = page(HOUR, "Content-Type: image/png", chunked=1)
+        self.assertEqual(self.get(url).headers["x-cache-reason"], "size")
+        self.assertEqual([self.origin(url, {"Accept": "image/webp,*/*"}) for _ in range(2)],
+                         ["MISS", "HIT"])
+
     def rush(self, url):
         with ThreadPoolExecutor(30) as threads:
             self.assertEqual(set(threads.map(lambda _: self.get(url).body, range(30))),

@@ -57,9 +57,13 @@ constexpr std::string_view verdict_maps =
     "~*^(?:text/(?:html|x-component)|application/(?:xhtml|rss|atom)[+]xml)" page;
     "~*^(?:text/css|(?:text|application)/(?:x-)?javascript|application/(?:wasm|manifest[+]json)|image/|font/)" file;
 }}
-# Streams and large files are not buffered, and so cannot be stored. Data of unknown length may be an
-# export of any size.
-map "$upstream_http_x_accel_redirect$upstream_http_x_accel_buffering|$upstream_http_scrimp_length|$scrimp_cache_kind|$status" $scrimp_cache_fits {{
+# An attachment, or an image that is not part of a page.
+map "$upstream_http_content_disposition\n$upstream_http_content_type\n$http_accept" $scrimp_cache_download {{
+    "~*^attachment|^.*\nimage/(?!svg).*\n(?!image/)" download;
+}}
+# Streams and large files are not buffered, and so cannot be stored. Data and downloads of unknown
+# length may have any size.
+map "$upstream_http_x_accel_redirect$upstream_http_x_accel_buffering|$upstream_http_scrimp_length|$scrimp_cache_download$scrimp_cache_kind|$status" $scrimp_cache_fits {{
     default 0;
     "~^(?:yes)?[|](?:[0-9]{{1,7}}[|]|[|](?:page|file|[|](?!200)))" 1;
 }}
