@@ -117,14 +117,31 @@ class Responses(CachedSiteCase):
             self.assertEqual(responses[0].headers["x-cache-reason"],
                              "cookie" if name == "Cookie" else "header")
 
+    def vary_names(self, url, *headers):
+        with self.send(url, *headers) as connection:
+            response = http.client.HTTPResponse(connection)
+            response.begin()
+            return set(re.findall(r"[^ ,]+", response.getheader("Vary")))
+
+    def test_visitors_receive_every_vary_line(self):
+        self.serve(cache=True)
+        names = {"Accept-Encoding", "Cookie", "X-Theme"}
+        lines = [f"Vary: {each}" for each in sorted(names)]
+        url = page(HOUR, *lines)
+        for _ in ("MISS", "HIT"):
+            self.assertLessEqual(names, self.vary_names(url))
+        self.assertEqual(len(self.blog.received(url)), 1)
+        self.assertEqual(self.vary_names(page("Cache-Control: private", *lines)), names)
+        self.assertEqual(self.origin(self.stored(HOUR, "Vary: Cookie", "Vary: *")), "MISS")
+
     def test_analytics_and_tracking_do_not_prevent_a_hit(self):
         self.serve(cache=True)
         url = page(HOUR, "Vary: Cookie")
         responses = [self.get(f"{url}&utm_source=news&fbclid={each}", {
             "Cookie": f"_ga=GA1.1.{each}; _ga_AB12=GS1.{each}",
             "Referer": f"https://{BLOG}/reset/token{each}"}) for each in range(2)]
-        self.assertEqual([(each.headers["x-cache-status"], each.headers["vary"])
-                          for each in responses], [("MISS", "Cookie"), ("HIT", "Cookie")])
+        self.assertEqual([each.headers["x-cache-status"] for each in responses], ["MISS", "HIT"])
+        self.assertIn("Cookie", self.vary_names(url))
         received, = self.blog.received(url)
         self.assertEqual((received["Cookie"], received["Referer"]), (None, f"https://{BLOG}/"))
         self.assertEqual(self.origin(f"{url}&fbclid=1&id=2"), "MISS")

@@ -226,6 +226,7 @@ class CacheWriter {
         }
         for (const std::string_view name : restored) {
             if (find_header(options.response_headers, name) != nullptr) continue;
+            if (name == "Vary" && reads_one_vary_line(place_.options)) continue;
             text_.line(fmt::format("proxy_hide_header {};", name));
             text_.line(fmt::format("add_header {} {} always;", name,
                                    header_variable("upstream_http_scrimp", name)));

@@ -111,10 +111,6 @@ map $scrimp_cache_control $scrimp_cache_grace {{
     default 259200;
     "~*stale-if-error=([0-9]{{1,9}})" $1;
 }}
-map $scrimp_cache_expires $scrimp_cache_stored_vary {{
-    default $scrimp_cache_vary;
-    @1 '';
-}}
 map $scrimp_cache_expires $scrimp_cache_is_stored {{
     default 1;
     0 0;
@@ -132,7 +128,20 @@ map $http_scrimp_cache $scrimp_cache_fetch {{
 }}
 limit_conn_zone $scrimp_cache_fetch zone=scrimp_cache_fetches:1m;)nginx";
 
-void write_judge_maps(Text& text) {
+constexpr std::string_view stored_vary_map =
+    R"nginx(map $scrimp_cache_expires $scrimp_cache_stored_vary {
+    default $scrimp_cache_vary;
+    @1 '';
+})nginx";
+
+constexpr std::string_view last_vary_map =
+    R"nginx(# The cache follows only the last Vary line. Host overrides the application's lines without effect.
+map "$scrimp_cache_expires $scrimp_cache_vary $upstream_http_vary" $scrimp_cache_stored_vary {
+    "~^(?!0 |@1 )\S+ \S" $scrimp_cache_vary;
+    "~^(?!0 )\S+ \S* ." Host;
+})nginx";
+
+void write_judge_maps(Text& text, const RenderOptions& options) {
     std::string captures;
     for (const std::string_view name : varied_headers)
         captures += fmt::format(R"((?=.*(?<![\w-])({})(?![\w-])|))", name);
@@ -142,6 +151,7 @@ void write_judge_maps(Text& text) {
                           fmt::arg("names", fmt::format("{}", fmt::join(varied_headers, "|"))),
                           fmt::arg("unshared", unshared_header_pattern),
                           fmt::arg("rejects", judge_rejects_status)));
+    text.line(reads_one_vary_line(options) ? last_vary_map : stored_vary_map);
 }
 
 void open_loopback_server(Text& text, const RenderOptions& options, std::string_view parameters) {
@@ -192,14 +202,17 @@ void write_judge_forwarding(Text& text) {
     text.line("proxy_pass_header Date;");
 }
 
-void write_instructions(Text& text) {
-    for (const char* name : {"Cache-Control", "Vary", "X-Cache-Reason"})
+void write_instructions(Text& text, const RenderOptions& options) {
+    for (const char* name : {"Cache-Control", "X-Cache-Reason"})
         text.line(fmt::format("proxy_hide_header {};", name));
     const auto add = [&text](std::string_view name, std::string_view value) {
         text.line(fmt::format("add_header {} {} always;", name, value));
     };
     add("Scrimp-Cache", "$scrimp_cache_failure");
-    add("Scrimp-Vary", "$upstream_http_vary");
+    if (!reads_one_vary_line(options)) {
+        text.line("proxy_hide_header Vary;");
+        add("Scrimp-Vary", "$upstream_http_vary");
+    }
     add("X-Cache-Reason", "$scrimp_cache_reason");
     add("Vary", "$scrimp_cache_stored_vary");
     // Older versions of nginx ignore a Cache-Control that follows X-Accel-Expires.
@@ -235,8 +248,12 @@ bool hides_withdrawn_pages(const RenderOptions& options) {
     return nginx_version(options) < 1'019'003;
 }
 
+bool reads_one_vary_line(const RenderOptions& options) {
+    return nginx_version(options) < 1'023'000;
+}
+
 void write_cache_judge(Text& text, const RenderOptions& options, std::string_view pause_file) {
-    write_judge_maps(text);
+    write_judge_maps(text, options);
     text.line("# This server detects unknown headers, and rejects the origins of other epochs.");
     open_loopback_server(text, options, " default_server");
     write_anonymity_responses(text);
@@ -251,7 +268,7 @@ void write_cache_judge(Text& text, const RenderOptions& options, std::string_vie
         write_line_if(text, fmt::format("-e {}", pause_file), "set $scrimp_cache_is_paused 1;");
     write_fetch_limit(text, options);
     write_judge_forwarding(text);
-    write_instructions(text);
+    write_instructions(text, options);
     write_judge_locations(text, options);
     text.close();
 }

@@ -30,6 +30,10 @@ inline constexpr int judge_withdraws_status = 592;
 /// Returns true if this nginx would serve an expired copy in place of status 403 or 404.
 [[nodiscard]] bool hides_withdrawn_pages(const RenderOptions& options);
 
+/// Returns true if this nginx's variables contain only the first Vary line of a response. The judge
+/// cannot restore the others, so it forwards all lines, and adds the one for the cache at the end.
+[[nodiscard]] bool reads_one_vary_line(const RenderOptions& options);
+
 /// Writes the judge, its maps, and the default server of its address to the http block. Nothing is
 /// stored while `pause_file` exists.
 void write_cache_judge(Text& text, const RenderOptions& options, std::string_view pause_file);
