@@ -4,6 +4,7 @@ import contextlib
 import email.utils
 import gzip
 import http.client
+import itertools
 import json
 import os
 import pathlib
@@ -133,6 +134,19 @@ class Responses(CachedSiteCase):
         self.assertEqual(len(self.blog.received(url)), 1)
         self.assertEqual(self.vary_names(page("Cache-Control: private", *lines)), names)
         self.assertEqual(self.origin(self.stored(HOUR, "Vary: Cookie", "Vary: *")), "MISS")
+
+    def test_a_copy_follows_every_vary_line(self):
+        self.serve(cache=True)
+        for name, *values in (("Accept-Language", "de", "fr"), ("User-Agent", "phone", "laptop"),
+                              ("Accept", "text/html", "application/json")):
+            for names in itertools.permutations(("Accept-Encoding", "Cookie", name)):
+                url = page(HOUR, *(f"Vary: {each}" for each in names))
+                self.assertEqual([self.origin(url, {name: each}) for each in 2 * values],
+                                 ["MISS", "MISS", "HIT", "HIT"], names)
+        for headers in ([], ["Server: Apache/2.4", "Vary: Accept-Encoding"],
+                        ["X-Powered-By: Express", "Vary: Accept-Encoding"]):
+            other = {"User-Agent": "phone", "Accept-Language": "de", "Accept-Encoding": "br"}
+            self.assertEqual(self.origin(self.stored(HOUR, *headers), other), "HIT", headers)
 
     def test_analytics_and_tracking_do_not_prevent_a_hit(self):
         self.serve(cache=True)

@@ -68,7 +68,7 @@ map "$upstream_http_x_accel_redirect$upstream_http_x_accel_buffering|$upstream_h
     "~^(?:yes)?[|](?:[0-9]{{1,7}}[|]|[|](?:page|file|[|](?!200)))" 1;
 }}
 # The cache varies only with the headers that the application has received unchanged.
-map "$http_scrimp_vary, $upstream_http_vary" $scrimp_cache_vary {{
+map "$http_scrimp_vary, $upstream_http_vary, {unseen}" $scrimp_cache_vary {{
     "~*^{captures}.*(?<![\w-])(?:{names})(?![\w-])" "$1,$2,$3,$4,$5,$6,$7,$8,$9";
 }}
 # The lifetime, or why the response is not stored. Only status 200 may vary, so that a deleted page
@@ -141,17 +141,27 @@ map "$scrimp_cache_expires $scrimp_cache_vary $upstream_http_vary" $scrimp_cache
     "~^(?!0 )\S+ \S* ." Host;
 })nginx";
 
+constexpr std::string_view unseen_vary_map =
+    R"nginx(# Further Vary lines may follow the first one, and name any header.
+# Apache and Express join them, and those of Next.js name only its own headers.
+map "$upstream_http_server|$upstream_http_x_powered_by\n$upstream_http_vary" $scrimp_cache_unseen {{
+    "~^(?!Apache[/|]|[|](?:Express|Next[.]js)\n).*\n." {};
+}})nginx";
+
 void write_judge_maps(Text& text, const RenderOptions& options) {
     std::string captures;
     for (const std::string_view name : varied_headers)
         captures += fmt::format(R"((?=.*(?<![\w-])({})(?![\w-])|))", name);
     write_nginx_variable(text, "scrimp_cache_is_paused", "");
     text.line(lifetime_maps);
+    const bool misses_lines = reads_one_vary_line(options);
+    if (misses_lines) text.line(fmt::format(unseen_vary_map, fmt::join(varied_headers, ",")));
     text.line(fmt::format(verdict_maps, fmt::arg("captures", captures),
                           fmt::arg("names", fmt::format("{}", fmt::join(varied_headers, "|"))),
+                          fmt::arg("unseen", misses_lines ? "$scrimp_cache_unseen" : ""),
                           fmt::arg("unshared", unshared_header_pattern),
                           fmt::arg("rejects", judge_rejects_status)));
-    text.line(reads_one_vary_line(options) ? last_vary_map : stored_vary_map);
+    text.line(misses_lines ? last_vary_map : stored_vary_map);
 }
 
 void open_loopback_server(Text& text, const RenderOptions& options, std::string_view parameters) {

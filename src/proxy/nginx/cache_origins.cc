@@ -78,6 +78,7 @@ void write_origin_server(Text& text, const RenderOptions& options, const NginxSi
     text.line("expires off;");
     text.line("proxy_cache off;");
     text.line("proxy_pass_header Date;");
+    text.line("proxy_pass_header Server;");  // Only the judge reads it.
     text.line("proxy_pass_header X-Accel-Buffering;");
     // The site's own server follows this header, because only it has the guards of other paths.
     text.line("proxy_ignore_headers X-Accel-Redirect;");

@@ -51,7 +51,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         status = site.status or int(query.get("status", [200])[0])
         if status == 200 and self.headers.get("If-None-Match") == f'"{site.version}"':
             status = 304
-        self.send_response(status)
+        self.send_response_only(status)  # The query may have a Server header.
+        self.send_header("Date", self.date_time_string())
         for header in query.get("h", []) if not site.status else site.headers:
             self.send_header(*header.split(": ", 1))
         if "Content-Type" not in "".join(query.get("h", [])):
