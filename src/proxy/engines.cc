@@ -70,7 +70,6 @@ std::span<const Generator> generators() {
                   .serves_generation = true,
                   .generation_in = generation_in_comment,
                   .lacks = lacks_haproxy,
-                  .weakens = weakens_haproxy,
                   .patch = patch_haproxy,
                   .loses_reloads = true,
                   .reload_overlap = old_workers_accept,

@@ -1,6 +1,7 @@
 """The table `What applications can rely on` in docs/requests.md, through the real proxy.
 SCRIMP_ENGINE names it. With --full, clients pause for longer than any proxy's own default."""
 
+import base64
 import concurrent.futures
 import contextlib
 import http.client
@@ -9,6 +10,7 @@ import json
 import threading
 import time
 import unittest
+import urllib.parse
 import zlib
 
 from harness import caddy, haproxy
@@ -32,6 +34,10 @@ UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Versi
            "Sec-WebSocket-Key": "dGhlIHNhbXBsZSBub25jZQ=="}
 PUBLIC_PORT = 9443
 ONE_IN_TWO_SECONDS = {"rate-limit": {"rate": "30/m", "burst": 1}}
+USER = {"basic-auth": ["joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"]}
+PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
+REDIRECTS = [{"from": "/sale", "to": "/offers"},
+             {"from": "/mail", "to": "https://shop.example/offers?from=mail"}]
 
 
 class ApplicationsContract(RequestCase):
@@ -61,6 +67,9 @@ class ApplicationsContract(RequestCase):
             *(app("left", port) for port in (*(free_port() for _ in range(20)), ports[0])),
             app("deaf", deaf.port, **{"connect-timeout": "200ms"}),
             app("hasty", **{"read-timeout": "1s"}), app("small", **{"body-limit": "2m"}),
+            app("locked", **USER, **{"body-limit": "2m"}, redirects=REDIRECTS),
+            app("moved", redirects=REDIRECTS), app("raw", compression=False),
+            app("prefixed", paths=["/d.ns"], **{"strip-prefix": True}),
             app("secure", secure.port, protocol="https"),
             app("secure-too", secure.port, protocol="https", compression=False),
             app("named", domains=["named", "www.named"], www="add"),
@@ -224,22 +233,68 @@ class ApplicationsContract(RequestCase):
                 page += decode(answer.read1() or self.fail("the page has ended"))
             self.app.seen.release()
 
+    def probe_etag(self):
+        for name, tag, size, marked in (
+                ("one", '"7"', 5000, 'W/"7-scrimp"'), ("hasty", '"7"', 5000, 'W/"7-scrimp"'),
+                ("one", '"7-gzip"', 5000, 'W/"7-gzip-scrimp"'), ("raw", '"7"', 5000, None),
+                ("one", 'W/"7"', 5000, None),
+                ("one", '"7"', 1023, 'W/"7-scrimp"' if ENGINE == "haproxy" else None),
+                ("one", "7", 5000, 'W/"7-scrimp-bare"' if ENGINE == "nginx" else None)):
+            with self.subTest(application=name, tag=tag, size=size):
+                path = f"/document/{urllib.parse.quote(tag, safe='')}/{size}"
+                self.assertEqual(self.ask(name, path).headers["etag"], tag)
+                seen = self.ask(name, path, GZIP).headers["etag"]
+                self.assertEqual(seen, tag if ENGINE == "caddy" else marked or tag)
+                for sent, status in ((seen, 200), (seen.replace("7", "6"), 412)):
+                    saved = self.ask(name, path, {"If-Match": sent}, method="PUT", body=b"{}")
+                    self.assertEqual(saved.status, status)
+                if ENGINE == "caddy" and "gzip" in tag:
+                    continue  # Since 2.8, Caddy takes that suffix for its own.
+                again = self.ask(name, path, {**GZIP, "If-None-Match": seen})
+                self.assertEqual((again.status, again.headers["etag"]), (304, seen))
+
     def probe_body_limit(self):
-        def status(megabytes, has_length):
-            connection = self.connect("small")
-            try:
-                connection.request("POST", "/", iter(megabytes * [bytes(1 << 20)]),
-                                   {"Content-Length": str(megabytes << 20)} if has_length else {})
-            except OSError:
-                pass  # The refusal has come.
+        def status(size, has_length, name="small"):
+            connection = self.connect(name)
+            pieces = (bytes(min(1 << 20, size - sent)) for sent in range(0, size, 1 << 20))
+            length = {"Content-Length": str(size)} if has_length else {}
+            with contextlib.suppress(OSError):  # The rejection has come.
+                connection.request("POST", "/", pieces, {**PASSWORD, **length})
             return connection.getresponse().status
 
-        self.assertEqual((status(1, True), status(1, False), status(3, True)), (200, 200, 413))
-        self.assertEqual(status(3, False), 200 if ENGINE == "haproxy" else 413)
-        notes = scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout
-        for words in (notes, "".join(self.cluster.balancer.log_lines("body-limit"))):
-            self.assertEqual("'small'" in words and "body-limit: HAProxy" in words,
-                             ENGINE == "haproxy")
+        limit = 2 << 20
+        for has_length in (True, False):
+            self.assertEqual([status(size, has_length) for size in (limit, limit + 1, 3 << 20)],
+                             [200, 413, 413], has_length)
+        cannot_count = ENGINE == "haproxy" and haproxy.version() < (3, 0)
+        self.assertEqual(
+            [status(1, True, "locked"), status(1, False, "locked"),
+             status(limit + 1, False, "locked"), self.ask("locked", "/", PASSWORD).status],
+            [200, 411, 411, 200] if cannot_count else [200, 200, 413, 200])
+        self.assertEqual(self.ask("small", "/text", GZIP).headers.get("content-encoding"), "gzip")
+
+    def probe_redirects(self):
+        for name in ("moved", "locked"):
+            for path, target in (("/sale", "/offers"), ("/sale?a=%2F&b=?", "/offers?a=%2F&b=?"),
+                                 ("/mail", "https://shop.example/offers?from=mail"),
+                                 ("/mail?a=1", "https://shop.example/offers?from=mail&a=1")):
+                answer = self.ask(name, path, PASSWORD)
+                self.assertEqual((answer.status, answer.headers["location"]), (301, target), name)
+
+    def probe_cookie_paths(self):
+        for sent, received in (
+                ("a=1; Path=/control; HttpOnly", "a=1; Path=/d.ns/control; HttpOnly"),
+                ("a=/b; path=/d.nsx", "a=/b; path=/d.ns/d.nsx"),
+                ("a=1; Path=/dxns/b", "a=1; Path=/d.ns/dxns/b"),
+                *((each, each) for each in ("__Host-a=1; Path=/; Secure", "a=1; Path=/d.ns",
+                                            "a=1; Path=/d.ns/b; Secure", "path=/b; Secure"))):
+            path = f"/cookie/?{urllib.parse.quote(sent, safe='')}"
+            self.assertEqual(self.ask("prefixed", f"/d.ns{path}").headers["set-cookie"], received)
+            self.assertEqual(self.ask("one", path).headers["set-cookie"], sent)
+
+    def probe_frames(self):
+        for name in ("one", "hasty"):
+            self.assertNotIn("x-frame-options", self.ask(name).headers)
 
     def probe_early_answer(self):
         """The client goes on sending until the answer comes, as curl and browsers do."""
@@ -303,9 +358,13 @@ class ApplicationsContract(RequestCase):
         "a WebSocket is idle": probe_silent_websocket,
         "a server closes idle connections": probe_kept_connections,
         "compression": probe_compression,
+        "a compressed response has an `ETag`": probe_etag,
         "`body-limit`": probe_body_limit,
         "an upload is rejected early": probe_early_answer,
         "absolute URLs": probe_urls,
+        "`redirects`": probe_redirects,
+        "a cookie has a `Path`": probe_cookie_paths,
+        "a page is shown in a frame": probe_frames,
         "HSTS": probe_hsts,
         "`rate-limit`": probe_rate_limit,
     }

@@ -3,14 +3,17 @@ the real proxy. SCRIMP_ENGINE names it.
 """
 
 import json
+import re
 import unittest
 from pathlib import Path
 
 from harness.caddy import CADDY
 from harness.node import scrimplb
 from harness.request_case import CLIENT, ENGINE, FRONT, OPEN, PLAIN, SITE, STRANGER, RequestCase
+from harness.wait import wait_until
 
 LIE = "6.6.6.6"
+HASH = "$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
 
 REPLACED = {"X-Forwarded-For": CLIENT, "X-Real-IP": CLIENT, "X-Forwarded-Proto": "https",
             "X-Forwarded-Host": SITE, "X-Forwarded-Port": "443"}
@@ -79,18 +82,23 @@ class Headers(RequestCase):
 
 class Underscores(RequestCase):
     API = "api.scrimp.test"
-    APPLICATIONS = {"api": {"underscore-headers": True, "request-headers": {"X-Own-Name": "ours"}}}
-    LOOK_ALIKES = [*REMOVED, "X_Request_ID", "X_Forwarded_Client-Subject"]
+    APPLICATIONS = {"api": {"underscore-headers": True, "request-headers": {"X-Own-Name": "ours"}},
+                    "locked": {"basic-auth": [f"joe:{HASH}"], "skip-auth-preflight": True}}
+    LOOK_ALIKES = [*REMOVED, "X_Request_ID", "X_Forwarded_Client-Subject", "Remote_User",
+                   "X-Auth_Request-User", "CF_Connecting_IP"]
 
     def test_they_arrive_but_their_look_alikes_do_not(self):
-        wanted = {"api_key": "k", "x-amz-meta-file_name": "a"}
-        own = ["X_Own-Name"] if ENGINE == "nginx" else []
-        told = self.told(wanted | dict.fromkeys(self.LOOK_ALIKES + own, LIE), host=self.API)
+        sent = {"api_key": "k", "x-amz-meta-file_name": "a"}
         # Debian has backported the removal, so only Caddy's log message identifies those builds.
-        if ENGINE == "caddy" and b"header containing underscore" in Path(CADDY).read_bytes():
-            wanted = dict.fromkeys(wanted)
-        self.assertEqual({name: told.get(name) for name in wanted}, wanted)
-        self.assertEqual({name for name, value in told.items() if LIE in value}, set())
+        removes = ENGINE == "caddy" and b"header containing underscore" in Path(CADDY).read_bytes()
+        headers = sent | dict.fromkeys(self.LOOK_ALIKES, LIE)
+        own = {"X_Own-Name": LIE} if ENGINE == "nginx" else {}
+        for told in (self.told(headers | own, host=self.API), self.told(headers),
+                     self.told(headers, host=OPEN),
+                     json.loads(self.get_plain(PLAIN, headers=headers)[2])["headers"]):
+            self.assertEqual({name: told.get(name) for name in sent},
+                             dict.fromkeys(sent) if removes else sent)
+            self.assertEqual({name for name, value in told.items() if LIE in value}, set())
 
     def test_status_says_that_only_caddy_may_remove_them(self):
         status = scrimplb("status", "--config-file", self.cluster.balancer.config_path).stdout
@@ -107,6 +115,37 @@ class Underscores(RequestCase):
             self.assertIn("x-real-ip", response)
             self.assertNotIn(LIE, response)
 
+    def test_a_look_alike_does_not_make_an_ordinary_request_skip_the_password(self):
+        answer = self.get(host="locked.scrimp.test", method="OPTIONS", headers={
+            "Origin": "https://a.test", "Access_Control_Request_Method": "PUT"})
+        if answer.status != 401:
+            self.assertIn("access-control-request-method", json.loads(answer.body)["headers"])
+
+
+@unittest.skipUnless(ENGINE == "nginx", "these mechanisms exist only in nginx")
+class UnderscoresBesideOwnSites(RequestCase):
+    def test_no_look_alike_reaches_a_site_that_the_operator_adds(self):
+        nginx, config = self.cluster.nginx, self.cluster.balancer.config_path
+        self.assertIn("api_key", self.told({"api_key": "k"}))
+        self.assertNotIn("underscore", scrimplb("doctor", "--config-file", config).stdout)
+        Path(nginx.target).with_name("own.conf").write_text(f"""server {{
+            listen {nginx.https_port} ssl; server_name own.example;
+            ssl_certificate {nginx.chain}; ssl_certificate_key {nginx.key};
+            return 200 "own site, user: $http_remote_user."; }}""")
+
+        def own_page():
+            with self.cluster.client.open(SITE, nginx.https_port) as connection:
+                connection.sendall(f"GET / HTTP/1.1\r\nRemote_User: {LIE}\r\n"
+                                   "Host: own.example\r\nConnection: close\r\n\r\n".encode())
+                return re.search("own site.*", connection.makefile("rb").read().decode())
+
+        # The balancer's reload is the first to load that site.
+        self.assertEqual(wait_until(own_page, 120, "the operator's site")[0], "own site, user: .")
+        self.assertIn(f"your own nginx sites also use port {nginx.https_port}",
+                      " ".join(scrimplb("doctor", "--config-file", config).stdout.split()))
+        plain = json.loads(self.get_plain(PLAIN, headers={"api_key": "k"})[2])
+        self.assertIn("api_key", plain["headers"])
+
 
 class BehindProxies(RequestCase):
     """What the one trusted proxy says is believed, and nobody else."""
@@ -122,6 +161,8 @@ class BehindProxies(RequestCase):
         answer = self.get(headers={"X_Forwarded_Host": LIE}, source=FRONT, host="api.scrimp.test")
         self.assertEqual(answer.status, 503 if "api" in self.REFUSED else 200)
         self.assertNotIn(LIE, answer.body)
+        told = self.told({"X_Forwarded_Host": LIE, "CF_Connecting_IP": LIE}, source=FRONT)
+        self.assertNotIn(LIE, told.values())
 
     def test_the_client_is_the_last_address_that_is_no_trusted_proxy(self):
         for chain, client in ((f"{LIE}, 203.0.113.9", "203.0.113.9"),

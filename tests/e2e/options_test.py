@@ -268,8 +268,8 @@ class Options(unittest.TestCase):
         self.assertNotIn("x-secret", answer.headers)
 
     def test_what_the_proxy_adds_by_itself_can_be_switched_off(self):
-        ours = {"strict-transport-security", "x-content-type-options", "x-frame-options",
-                "referrer-policy", "content-encoding"}
+        ours = {"strict-transport-security", "x-content-type-options", "referrer-policy",
+                "content-encoding"}
         zipped = {"Accept-Encoding": "gzip"}
         self.assertEqual(ours & set(self.get("plain", headers=zipped).headers), ours)
         self.assertEqual(ours & set(self.get("bare", headers=zipped).headers), set())

@@ -46,12 +46,14 @@ void ForeignSiteWatch::begin_reading() {
         fault_ = found ? "" : found.error().message;
         // After a failure, a new revocation list would go unnoticed, so the bundle is used.
         const proxy::CaDirectory directory = found ? found->ca_directory : proxy::CaDirectory{};
-        const bool needs_rollout = (scans && directory != ca_directory()) ||
-                                   (found && (!std::ranges::includes(sites_, found->all) ||
-                                              request_capacity_ != found->request_capacity));
+        const bool needs_rollout =
+            (scans && directory != ca_directory()) ||
+            (found && (!std::ranges::includes(sites_, found->all) || has_new_port(found->ports) ||
+                       request_capacity_ != found->request_capacity));
         ca_directory_ = scans ? std::optional(directory) : std::nullopt;
         if (found) {
             sites_ = found->all;
+            ports_ = found->ports;
             request_capacity_ = found->request_capacity;
         }
         was_read_(needs_rollout);
@@ -62,6 +64,10 @@ void ForeignSiteWatch::begin_reading() {
         if (!waiting_.empty()) begin_reading();
     };
     thread_.run(read_files, take);
+}
+
+bool ForeignSiteWatch::has_new_port(const std::optional<std::vector<std::uint16_t>>& found) const {
+    return ports_ && found ? !std::ranges::includes(*ports_, *found) : ports_ != found;
 }
 
 ForeignSiteWatch::DomainsOnPorts ForeignSiteWatch::domains_of(const service::RoutingTable& table) {

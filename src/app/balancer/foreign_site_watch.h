@@ -20,8 +20,8 @@ namespace scrimp::app {
 /// The loop must not run on after this object is destroyed.
 class ForeignSiteWatch {
   public:
-    /// `was_read` is called after each reading, with whether it has found a new site, a different
-    /// request capacity, or a change of the CA directory.
+    /// `was_read` is called after each reading, with whether it has found a new site or port, a
+    /// different request capacity, or a change of the CA directory.
     ForeignSiteWatch(boost::asio::io_context& loop, runtime::FileThread& thread, ProxyFiles files,
                      std::function<void(bool)> was_read);
 
@@ -38,6 +38,8 @@ class ForeignSiteWatch {
     [[nodiscard]] std::vector<service::ForeignSite> holders() const;
     /// Of all sites on the port, sorted.
     [[nodiscard]] std::vector<service::Domain> domains_on(std::uint16_t port) const;
+    /// See RenderOptions::foreign_ports.
+    [[nodiscard]] const std::optional<std::vector<std::uint16_t>>& ports() const { return ports_; }
     /// See RenderOptions::request_capacity.
     [[nodiscard]] std::uint32_t request_capacity() const { return request_capacity_; }
     [[nodiscard]] proxy::CaDirectory ca_directory() const {
@@ -48,11 +50,14 @@ class ForeignSiteWatch {
     using DomainsOnPorts = std::vector<std::pair<std::string, std::uint16_t>>;  ///< Sorted.
     [[nodiscard]] static DomainsOnPorts domains_of(const service::RoutingTable& table);
     void begin_reading();
+    /// Also true if the ports have become known or unknown.
+    [[nodiscard]] bool has_new_port(const std::optional<std::vector<std::uint16_t>>& found) const;
 
     runtime::FileThread& thread_;
     ProxyFiles files_;
     std::function<void(bool)> was_read_;
     std::vector<service::ForeignSite> sites_;  ///< Sorted.
+    std::optional<std::vector<std::uint16_t>> ports_;
     std::uint32_t request_capacity_ = 0;
     bool verifies_backends_ = false;  ///< The CA directory is scanned only for such a table.
     std::optional<proxy::CaDirectory> ca_directory_;  ///< Unset if the last reading had no scan.

@@ -166,7 +166,7 @@ void ProxyDriver::handle_certificates() {
 /// Starts no rollout before the first table has been handed over, and none for a site whose file is
 /// gone: the proxy serves that until an application takes its place.
 void ProxyDriver::handle_foreign_sites(bool needs_rollout) {
-    rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port));
+    rollout_.set_foreign(foreign_.domains_on(rollout_.options().https_port), foreign_.ports());
     rollout_.set_request_capacity(foreign_.request_capacity());
     rollout_.set_ca_directory(foreign_.ca_directory());
     if (std::exchange(has_new_certificates_, false))

@@ -73,6 +73,7 @@ Result<admin::FirewallRules> read_own_firewall(const admin::FirewallRules& ports
 
 static void visit_fields(StructFields& json, ForeignSites& sites) {
     json.required("sites", sites.all);
+    json.unless_empty("ports", sites.ports);
     json.unless_empty("capacity", sites.request_capacity);
     json.unless_empty("ca-directory", sites.allows_ca_directory);
 }

@@ -20,6 +20,7 @@
 #include "proxy/generator/asserted_headers.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/etags.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/place_pattern.h"
@@ -55,6 +56,8 @@ std::string only_if_missing(const DefaultHeader& header) {
 
 /// Caddy 2.7, from which on it compresses no answer with `Cache-Control: no-transform`.
 constexpr std::uint32_t caddy_heeding_no_transform = 2'007'000;
+/// Caddy 2.8, from which on it appends `-gzip` to the ETag of a response that it compresses.
+constexpr std::uint32_t caddy_changing_etags = 2'008'000;
 /// Caddy 2.9, from which on it passes each compressed piece on at once.
 constexpr std::uint32_t caddy_flushing_gzip = 2'009'000;
 
@@ -69,6 +72,19 @@ std::string gzip_handler(std::size_t bytes_min, std::string_view headers) {
         bytes_min, json_strings(types), headers);
 }
 
+/// Wraps the handlers, so that the application's ETag arrives unchanged. The mark separates Caddy's
+/// suffix from one that the application has added.
+std::string keeping_etag(std::string_view handlers) {
+    const auto replace = [](std::string_view pattern, std::string_view replacement) {
+        return fmt::format(R"({{"handler": "headers", "response": {{"deferred": true, "replace": )"
+                           R"({{"Etag": [{{"search_regexp": {}, "replace": {}}}]}}}}}})",
+                           json_string(pattern), json_string(replacement));
+    };
+    // The handler that comes last changes the response first.
+    return fmt::format("{}, {}, {}", replace(fmt::format("{}(?:-gzip\")?$", etag_mark), ""),
+                       handlers, replace("$", etag_mark));
+}
+
 std::string caddy_compression(std::uint32_t version) {
     std::string handlers =
         gzip_handler(compressed_bytes_min, R"("Content-Length": [], "Scrimp-Unchanged": null)");
@@ -76,6 +92,7 @@ std::string caddy_compression(std::uint32_t version) {
         // Any minimum would hold back the first piece.
         handlers += ", " + gzip_handler(1, R"("Content-Length": null)");
     }
+    if (version >= caddy_changing_etags) handlers = keeping_etag(handlers);
     if (version < caddy_heeding_no_transform) {
         handlers = fmt::format(
             R"({{"handler": "headers", "response": {{"deferred": true, "delete": )"
@@ -215,10 +232,16 @@ class RouteWriter {
     void redirects() {
         const std::string_view methods =
             forwards_preflights(options_) ? R"(, "not": [{"method": ["OPTIONS"]}])" : "";
-        for (const auto& [from, to, status] : options_.redirects) {
-            json_.raw(instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}{}}})",
-                                          json_string("^" + caddy_pattern(from) + "$"), methods),
-                              redirect_to(status, to)));
+        for (const service::Redirect& each : options_.redirects) {
+            const std::string with_query = instead(
+                fmt::format("{{{}}}", target_matches("[?](.+)")),
+                redirect_to(
+                    each.status,
+                    fmt::format("{}{}{}", each.to, has_own_query(each) ? '&' : '?', first_group)));
+            json_.raw(
+                instead(fmt::format(R"({{"path_regexp": {{"pattern": {}}}{}}})",
+                                    json_string("^" + caddy_pattern(each.from) + "$"), methods),
+                        with_query + ", " + redirect_to(each.status, each.to)));
         }
     }
 
@@ -421,8 +444,8 @@ class RouteWriter {
         json_.raw_field(
             "headers",
             fmt::format(R"({{"request": {{{}, "replace": {{"X-Forwarded-Port": [{}]}}}}, )"
-                        R"("response": {{"replace": {{"Location": [{}]}}{}}}}})",
-                        changes(wanted, set), port, own_redirects(),
+                        R"("response": {{"replace": {{"Location": [{}]{}}}{}}}}})",
+                        changes(wanted, set), port, own_redirects(), cookie_paths(),
                         caddy_.http3 ? R"(, "delete": ["Alt-Svc"])" : ""));
     }
 
@@ -450,6 +473,13 @@ class RouteWriter {
         if (prefix_.empty()) return steps;
         return fmt::format(R"({}, {{"search_regexp": {}, "replace": "{}$1$2"}})", steps,
                            json_string(prefixing_pattern(prefix_)), prefix_);
+    }
+
+    /// Returns a further member of `replace`, which adds the prefix to the paths of cookies.
+    [[nodiscard]] std::string cookie_paths() const {
+        if (prefix_.empty()) return "";
+        return fmt::format(R"(, "Set-Cookie": [{{"search_regexp": {}, "replace": "$1{}$2$3$4"}}])",
+                           json_string(set_cookie_pattern(prefix_)), prefix_);
     }
 
     void transport(bool is_upgrade, Duration connect_timeout) {

@@ -56,8 +56,6 @@ std::optional<std::string_view> option_of_requests(const service::Options& optio
 
 std::vector<std::string> spellings_of(std::string_view name) {
     std::vector<std::string> all = {std::string(name)};
-    // Each hyphen doubles the spellings, and members announce names.
-    constexpr std::ptrdiff_t mixed_hyphens_max = 6;
     if (std::ranges::count(name, '-') > mixed_hyphens_max) {
         std::ranges::replace(all.emplace_back(name), '-', '_');
         return all;

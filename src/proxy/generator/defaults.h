@@ -119,11 +119,11 @@ struct DefaultHeader {
     /// security-headers.
     bool hsts;
 };
-inline constexpr std::array<DefaultHeader, 4> default_headers = {{
+/// X-Frame-Options is missing on purpose: only an application knows which sites may embed it.
+inline constexpr std::array<DefaultHeader, 3> default_headers = {{
     // Two years, as Mozilla advises. Subdomains and preload lists are left to the domain's owner.
     {"Strict-Transport-Security", "max-age=63072000", true},
     {"X-Content-Type-Options", "nosniff", false},
-    {"X-Frame-Options", "SAMEORIGIN", false},
     {"Referrer-Policy", "strict-origin-when-cross-origin", false},
 }};
 
@@ -186,6 +186,10 @@ inline constexpr std::array<std::string_view, 3> connection_headers = {
 
 /// All headers that begin so are removed, by proxies that can remove headers by their beginning.
 inline constexpr std::string_view removed_beginning = "X-Forwarded";
+
+/// Each hyphen doubles the spellings of a name. A name with more hyphens than this gets only the
+/// spelling in which all are replaced.
+inline constexpr std::ptrdiff_t mixed_hyphens_max = 6;
 
 /// The name with each `-` kept or replaced by `_`. CGI, WSGI and Rack give programs the same
 /// variable for all of these.

@@ -110,6 +110,8 @@ struct RenderOptions {
     /// Domains of the operator's own sites on https_port, sorted. A certificate or an entry of
     /// `away` does not take them.
     std::vector<service::Domain> foreign = {};
+    /// The ports on which the operator's own servers listen, sorted. Unset if they are not known.
+    std::optional<std::vector<std::uint16_t>> foreign_ports = {};
     /// How many requests one process of the proxy can forward at the same time, according to the
     /// proxy's main configuration file. Zero means that the number is unknown or unlimited.
     std::uint32_t request_capacity = 0;
@@ -121,7 +123,7 @@ struct RenderOptions {
     /// True if nginx verifies backends against the directory of backend_ca_path, instead of the
     /// file itself. See proxy/generator/backend_trust.h.
     bool uses_ca_directory = false;
-    /// nginx's generator sets this itself if a site has `underscore-headers`.
+    /// nginx's generator sets this itself (proxy/nginx/underscores.h).
     bool removes_look_alikes = false;
     /// nginx's generator sets this itself for the servers behind the cache (proxy/nginx/cache.h).
     bool is_cache_origin = false;

@@ -59,6 +59,13 @@ bool read_domains(std::string_view words, std::vector<service::Domain>& domains)
     return true;
 }
 
+bool read_ports(std::string_view words, std::vector<std::uint16_t>& ports) {
+    while (!words.empty()) {
+        if (!read_number(take_word(words), ports.emplace_back())) return false;
+    }
+    return true;
+}
+
 std::optional<service::Application> read_application(std::string_view list) {
     const auto json = parse_json(list);
     if (!json || !json->is_array() || json->size() != 1) return std::nullopt;
@@ -202,6 +209,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
     if (key == "closed-guards") return table.has_closed_guards = true;
     if (key == "away") return read_domains(value, options.away);
     if (key == "foreign") return read_domains(value, options.foreign);
+    if (key == "foreign-ports") return read_ports(value, options.foreign_ports.emplace());
     if (key == "fallback") return certificates.read_fallback(value, options);
     if (key == "fallback-until") {
         return certificates.fallback && read_number(value, certificates.fallback->not_after);
@@ -274,6 +282,11 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (table.has_closed_guards) add("closed-guards", "");
     add("away", domain_words(options.away));
     if (!options.foreign.empty()) add("foreign", domain_words(options.foreign));
+    if (options.foreign_ports) {
+        std::string ports;
+        for (const std::uint16_t port : *options.foreign_ports) ports += fmt::format(" {}", port);
+        add("foreign-ports", ports);
+    }
     if (options.certificates) {
         const auto& fallback = options.certificates->fallback();
         add("fallback ", fallback ? fallback->fingerprint + domain_words(fallback->domains) : "");
@@ -353,6 +366,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     options.identity.clear();
     options.busy_certificates.clear();
     options.request_capacity = 0;
+    options.foreign_ports.reset();
     options.uses_ca_directory = false;
     options.container_endpoints.clear();
     options.relayed.clear();

@@ -55,4 +55,17 @@ inline constexpr std::string_view prefix_header = "X-Forwarded-Prefix";
     return fmt::format("^(?:{}(/.*|[?].*|)|(/|/[^/].*))$", path_pattern(prefix));
 }
 
+/// Matches the value of a cookie's Path attribute, in PCRE and RE2. The client gets the prefix and
+/// the two groups, as for a Location. The path `/` does not match: it already covers the prefix,
+/// and browsers reject a `__Host-` cookie with any other path.
+[[nodiscard]] inline std::string cookie_path_pattern(std::string_view prefix) {
+    return fmt::format("(?:{}(/[^;]*| *)|(/[^; ][^;]*))", path_pattern(prefix));
+}
+
+/// Matches a whole Set-Cookie header with such a path. The prefix belongs after the first of the
+/// four groups.
+[[nodiscard]] inline std::string set_cookie_pattern(std::string_view prefix) {
+    return fmt::format("^(.*; *(?i:path) *= *){}(;.*|)$", cookie_path_pattern(prefix));
+}
+
 }  // namespace scrimp::proxy

@@ -1,4 +1,4 @@
-// What all proxies share for `redirect-to`.
+// What all proxies share for `redirects` and `redirect-to`.
 #pragma once
 
 #include <optional>
@@ -8,6 +8,12 @@
 #include "service/application/options.h"
 
 namespace scrimp::proxy {
+
+/// Returns true if the target has a query of its own. The request's query then follows an
+/// ampersand.
+[[nodiscard]] inline bool has_own_query(const service::Redirect& redirect) {
+    return redirect.to.find('?') != std::string::npos;
+}
 
 /// What comes before the path of a request in its redirect.
 [[nodiscard]] std::string_view redirect_base(const service::Options& options);

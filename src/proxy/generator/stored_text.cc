@@ -1,5 +1,6 @@
 #include "proxy/generator/stored_text.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/replace.h"
@@ -43,8 +44,10 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     const bool is_current = check_rendering(generator, stored, noted).has_value();
     const auto table = read_input_note(stored, noted);
     // A pinned text cannot fall back to the bundle when the CA directory changes, so it always uses
-    // the bundle.
-    if (is_current && !noted.uses_ca_directory) return std::nullopt;
+    // the bundle. It must also respect the servers that the operator has added since.
+    const bool misses_port = noted.foreign_ports && present.foreign_ports &&
+                             !std::ranges::includes(*noted.foreign_ports, *present.foreign_ports);
+    if (is_current && !noted.uses_ca_directory && !misses_port) return std::nullopt;
 
     if (!table) return tl::unexpected(table.error());
     if (const auto guarded = check_recorded_guards(*table, guard_record); !guarded)

@@ -221,12 +221,6 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     return lacks_haproxy_room(options);
 }
 
-std::optional<std::string> weakens_haproxy(const service::Application& application) {
-    if (application.options->body_limit_bytes.value_or(0) == 0) return std::nullopt;
-    return std::string(service::option_key::body_limit) +
-           ": HAProxy limits only bodies that have a Content-Length";
-}
-
 namespace {
 
 /// The page in one line: between single quotes only a quote has a meaning, and outside of them `\n`

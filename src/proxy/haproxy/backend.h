@@ -46,9 +46,6 @@ void write_haproxy_backend(Text& text, const HaproxyBackend& backend);
 /// HAProxy supports all options.
 [[nodiscard]] std::optional<std::string> lacks_haproxy(const service::Application& application);
 
-/// Likewise for an option that HAProxy applies to some requests only.
-[[nodiscard]] std::optional<std::string> weakens_haproxy(const service::Application& application);
-
 // The 503 page of HAProxy: of an application, of the operator, or ours. Frontends and backends
 // inherit the page of their `defaults`.
 

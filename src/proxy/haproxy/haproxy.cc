@@ -46,6 +46,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/secrets.h"
 #include "proxy/haproxy/backend.h"
+#include "proxy/haproxy/body_limit.h"
 #include "proxy/haproxy/challenges.h"
 #include "proxy/haproxy/concurrency.h"
 #include "proxy/haproxy/hold.h"
@@ -135,6 +136,7 @@ class HaproxyRenderer {
         login_settings();
         write_haproxy_hold_script(text_, options_, table_);
         write_haproxy_password_script(text_, options_, table_);
+        write_haproxy_body_script(text_, options_, table_);
         defaults();
         if (options_.http_port != 0) plain_frontend();
         const std::set<std::uint16_t> plain = service::plain_ports(table_, options_.http_port);

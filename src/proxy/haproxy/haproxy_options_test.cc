@@ -188,13 +188,13 @@ TEST(HaproxyOptions, bounds_bodies_and_times) {
 
 TEST(HaproxyOptions, sets_and_removes_headers_its_own_among_them) {
     const std::string text = backend_of({.request_headers = {{"X-A", "b c"}, {"X-B", ""}},
-                                         .response_headers = {{"x-frame-options", ""}},
+                                         .response_headers = {{"x-content-type-options", ""}},
                                          .hsts = false});
     EXPECT_SAYS(text, "    http-request set-header X-A 'b c'\n    http-request del-header X-B\n");
-    EXPECT_SAYS(text, "    http-response del-header x-frame-options\n");
+    EXPECT_SAYS(text, "    http-response del-header x-content-type-options\n");
     EXPECT_SAYS(text, "set-var(txn.scrimp_own_headers) bool(true)\n");
     EXPECT_SAYS(text, "http-response set-header Referrer-Policy ");
-    EXPECT_SILENT(text, "X-Frame-Options SAMEORIGIN");
+    EXPECT_SILENT(text, "X-Content-Type-Options nosniff");
     EXPECT_SILENT(text, "Strict-Transport-Security");
     EXPECT_SILENT(rendered({route_with({})}), "scrimp_own_headers");
     EXPECT_SAYS(backend_of({.compression = false}), "backend scrimp_web from scrimp_defaults\n");

@@ -6,8 +6,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/hold.h"
-#include "proxy/haproxy/extra_files.h"
-#include "proxy/haproxy/passwords.h"
+#include "proxy/haproxy/lua.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
@@ -17,7 +16,8 @@ namespace {
 void write_gate_request(Text& text, const HaproxyBackend& backend, std::string_view path,
                         std::string_view exempt) {
     write_haproxy_rule(
-        text, fmt::format("http-request lua.scrimp_hold {} {}{}{}",
+        text, fmt::format("{} {} {}{}{}",
+                          haproxy_lua_action(*backend.route.application.options, "scrimp_hold"),
                           haproxy_quoted(fmt::format("unix@{}", backend.hold_socket)), path,
                           exempt.empty() ? "" : " unless FALSE", exempt));
     write_haproxy_rule(text, fmt::format("http-request return status 503 {} if {{ "
@@ -41,7 +41,7 @@ void write_haproxy_hold_script(Text& text, const RenderOptions& options,
     const bool is_holding = std::ranges::any_of(table.routes, holds_requests);
     if (!is_holding && options.hold_socket.empty()) return;
     const std::string script = fmt::format(
-        R"lua(core.register_action("scrimp_hold", {{"http-req"}}, function(txn, address, path)
+        R"lua(register_action("scrimp_hold", {{"http-req"}}, function(txn, address, path)
     local socket = core.tcp()
     socket:settimeout({})
     local line = socket:connect(address) and
@@ -51,11 +51,11 @@ void write_haproxy_hold_script(Text& text, const RenderOptions& options,
 end, 2)
 )lua",
         hold_response_timeout.count(), hold_rejected_status);
-    const std::string path = write_haproxy_file(text, options, script);
+    const std::string path = write_haproxy_actions(text, options, script);
     text.line("global");
     // Outside a deployment, an HAProxy that was built without Lua must accept the configuration.
     if (!is_holding) write_haproxy_rule(text, haproxy_if_lua);
-    write_haproxy_rule(text, haproxy_lua_load(table) + path);
+    write_haproxy_lua_load(text, table, path);
     if (!is_holding) write_haproxy_rule(text, ".endif");
     text.blank();
 }

@@ -5,8 +5,7 @@
 
 #include "proxy/generator/login.h"
 #include "proxy/haproxy/backend.h"
-#include "proxy/haproxy/extra_files.h"
-#include "proxy/haproxy/passwords.h"
+#include "proxy/haproxy/lua.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
@@ -44,7 +43,7 @@ local function ask(txn, address, path)
     return answer or ""
 end
 
-core.register_action("scrimp_login", {"http-req"}, function(txn, address, path, identity)
+register_action("scrimp_login", {"http-req"}, function(txn, address, path, identity)
     local answer = ask(txn, address, path)
     local status, head, body = answer:match("^HTTP/1%.%d (%d%d%d)(.-\r\n)\r\n(.*)$")
     if not status or status == "502" then return end
@@ -66,7 +65,7 @@ core.register_action("scrimp_login", {"http-req"}, function(txn, address, path, 
     txn:done(reply)
 end, 3)
 
-core.register_action("scrimp_identity", {"http-req"}, function(txn)
+register_action("scrimp_identity", {"http-req"}, function(txn)
     local answer = txn:get_priv()
     local cookies = 0
     for _, field in ipairs(answer.fields) do
@@ -85,9 +84,9 @@ end)
 
 void write_haproxy_login_script(Text& text, const RenderOptions& options,
                                 const service::RoutingTable& table) {
-    const std::string path = write_haproxy_file(text, options, login_script);
+    const std::string path = write_haproxy_actions(text, options, login_script);
     text.line("global");
-    write_haproxy_rule(text, haproxy_lua_load(table) + path);
+    write_haproxy_lua_load(text, table, path);
     text.blank();
 }
 
@@ -114,20 +113,23 @@ std::string haproxy_open_paths(const service::ForwardAuth& login) {
                        haproxy_quoted(unclear_path_pattern));
 }
 
-void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::string_view socket,
+void write_haproxy_login(Text& text, const service::Options& options, std::string_view socket,
                          std::string exempt) {
+    const service::ForwardAuth& login = *options.forward_auth;
     const std::string refusal = fmt::format("http-request return status 503 {}", haproxy_own_page);
     exempt += haproxy_open_paths(login);
     const std::vector<std::string> identity = identity_headers(login);
     constexpr std::string_view admitted = "{ var(txn.scrimp_admitted) -m found }";
     if (!socket.empty()) {
-        write_haproxy_rule(text, fmt::format("http-request lua.scrimp_login {} {} {} unless {}{}",
-                                             socket, haproxy_quoted(login.path),
-                                             fmt::join(identity, ","), admitted, exempt));
+        write_haproxy_rule(text, fmt::format("{} {} {} {} unless {}{}",
+                                             haproxy_lua_action(options, "scrimp_login"), socket,
+                                             haproxy_quoted(login.path), fmt::join(identity, ","),
+                                             admitted, exempt));
     }
     write_haproxy_rule(text, fmt::format("{} unless {}{}", refusal, admitted, exempt));
     write_haproxy_removal(text, identity);
-    write_haproxy_rule(text, fmt::format("http-request lua.scrimp_identity if {}", admitted));
+    write_haproxy_rule(
+        text, fmt::format("{} if {}", haproxy_lua_action(options, "scrimp_identity"), admitted));
     for (std::size_t i = 0; i < login_cookies_max; ++i) {
         write_haproxy_rule(text, fmt::format("http-after-response add-header Set-Cookie %[{0}] if "
                                              "{{ {0} -m found }}",

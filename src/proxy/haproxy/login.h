@@ -30,9 +30,9 @@ inline constexpr std::string_view haproxy_login_exemption =
 /// The condition for requests below the open paths, after " || "; empty if there are none.
 [[nodiscard]] std::string haproxy_open_paths(const service::ForwardAuth& login);
 
-/// Writes to the backend of an application. `socket` is empty if there is no such service.
-/// `exempt`: conditions for requests that need no login, each after " || ".
-void write_haproxy_login(Text& text, const service::ForwardAuth& login, std::string_view socket,
+/// Writes to the backend of an application with `forward-auth`. `socket` is empty if there is no
+/// such service. `exempt`: conditions for requests that need no login, each after " || ".
+void write_haproxy_login(Text& text, const service::Options& options, std::string_view socket,
                          std::string exempt);
 
 /// Removes these headers from requests, in any spelling.

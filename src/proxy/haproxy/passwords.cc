@@ -8,6 +8,7 @@
 
 #include "proxy/generator/concurrency.h"
 #include "proxy/haproxy/extra_files.h"
+#include "proxy/haproxy/lua.h"
 #include "proxy/haproxy/rules.h"
 
 namespace scrimp::proxy {
@@ -117,25 +118,15 @@ end)
 /// A waiting request keeps its buffers, so memory is the limit if there is no global `maxconn`.
 constexpr std::uint32_t waiting_requests_without_maxconn = 2000;
 
-bool haproxy_has_passwords(const service::RoutingTable& table) {
-    return std::ranges::any_of(table.routes, [](const service::Route& route) {
-        return !route.application.options->basic_auth.empty();
-    });
-}
-
 }  // namespace
-
-std::string haproxy_lua_load(const service::RoutingTable& table) {
-    return haproxy_has_passwords(table) ? "lua-load " : "lua-load-per-thread ";
-}
 
 void write_haproxy_password_script(Text& text, const RenderOptions& options,
                                    const service::RoutingTable& table) {
-    if (!haproxy_has_passwords(table)) return;
+    if (!uses_shared_lua(table)) return;
     const std::string path = write_haproxy_file(text, options, password_script);
     text.line("global");
     write_haproxy_rule(text, haproxy_if_lua);
-    write_haproxy_rule(text, haproxy_lua_load(table) + path);
+    write_haproxy_rule(text, "lua-load " + path);
     write_haproxy_rule(text, ".endif");
     text.blank();
 }

@@ -16,11 +16,6 @@
 
 namespace scrimp::proxy {
 
-/// The directive that loads any of our scripts, with a space after it. The password script needs
-/// one Lua state for all threads, and in HAProxy 2.6 a request cannot use two states. Without that
-/// script, each thread has its own state and needs no lock.
-[[nodiscard]] std::string haproxy_lua_load(const service::RoutingTable& table);
-
 /// Writes a `global` section if any route has basic auth.
 void write_haproxy_password_script(Text& text, const RenderOptions& options,
                                    const service::RoutingTable& table);

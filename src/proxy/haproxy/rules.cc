@@ -16,11 +16,13 @@
 #include "proxy/generator/caching.h"
 #include "proxy/generator/cors.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/generator/etags.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/private_responses.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/haproxy/body_limit.h"
 #include "proxy/haproxy/hold.h"
 #include "proxy/haproxy/login.h"
 #include "proxy/haproxy/passwords.h"
@@ -39,6 +41,8 @@ constexpr auto set_variable = write_haproxy_variable;
 
 /// The request's query with its question mark; empty if it has none.
 constexpr std::string_view query_with_mark = R"('%[pathq,regsub("^[^?]*",)]')";
+/// The same with an ampersand in place of the question mark.
+constexpr std::string_view further_query = R"re('%[query,regsub("^(?=.)",&)]')re";
 
 void add_if_missing(Text& text, const DefaultHeader& header, std::string_view also) {
     rule(text, fmt::format("http-response set-header {} {} if !{{ res.hdr({}) -m found }}{}{}",
@@ -121,8 +125,10 @@ void write_path_redirects(Text& text, const Options& options) {
     for (const auto& redirect : options.redirects) {
         rule(text,
              fmt::format(
-                 "http-request redirect code {} location {} if {{ path,url_dec -m str {} }}{}",
-                 redirect.status, haproxy_literal(redirect.to), haproxy_quoted(redirect.from),
+                 "http-request redirect code {} location {}{} if {{ path,url_dec -m str {} }}{}",
+                 redirect.status, haproxy_literal(redirect.to),
+                 has_own_query(redirect) ? further_query : query_with_mark,
+                 haproxy_quoted(redirect.from),
                  forwards_preflights(options) ? " !METH_OPTIONS" : ""));
     }
 }
@@ -324,6 +330,21 @@ void write_destination(Text& text) {
          "{ req.hdr(host),regsub(:443$,),strcmp(txn.scrimp_moved) eq 0 }");
 }
 
+/// See proxy/generator/etags.h. Status 304 must repeat the tag that the client has.
+void write_etag_marks(Text& text) {
+    set_variable(
+        text, "marked",
+        fmt::format("bool(true) if {{ req.fhdr(If-None-Match) -m sub -- {} }}", etag_mark));
+    for (const char* header : {"If-Match", "If-None-Match"}) {
+        rule(text, fmt::format(R"(http-request replace-value {} '^(?:W/)?("[^"]*){}"$' '\1"')",
+                               header, etag_mark));
+    }
+    rule(text,
+         fmt::format(R"re(http-response replace-header ETag '^("[^"]*)"$' 'W/\1{}"' if )re"
+                     "{{ res.comp }} || {{ status 304 }} {{ var(txn.scrimp_marked) -m found }}",
+                     etag_mark));
+}
+
 /// Removes scheme and host from the redirects of a backend to `host`, which may have variables. An
 /// IPv6 address has no brackets there. `condition` is empty or begins with a space.
 void write_relative_redirects(Text& text, std::string_view host, std::string_view condition = "") {
@@ -371,6 +392,8 @@ void write_stripping(Text& text, const Options& options) {
              fmt::format("http-request set-header {} {} if {}", prefix_header, prefix, is_it));
         rule(text, fmt::format("http-response replace-header Location {} {}\\1\\2 if {}",
                                haproxy_quoted(prefixing_pattern(prefix)), prefix, is_it));
+        rule(text, fmt::format(R"(http-response replace-header Set-Cookie {} \1{}\2\3\4 if {})",
+                               haproxy_quoted(set_cookie_pattern(prefix)), prefix, is_it));
     }
     rule(text, fmt::format("http-request deny deny_status 400 if {}", is_open));
 }
@@ -400,6 +423,7 @@ void write_haproxy_request_headers(Text& text, const RenderOptions& options, boo
     }
     write_forwarded_port(text, !trusted.empty(), tls);
     write_destination(text);
+    write_etag_marks(text);
     // Headers for one connection end here. A client could name ours in Connection, and the next
     // proxy would remove them. Requests over an h2c connection to a backend would bypass all rules.
     rule(text, "http-request del-header Upgrade if { req.hdr(Upgrade) -i -m sub h2c }");
@@ -483,7 +507,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
     if (!options.basic_auth.empty()) write_haproxy_password_check(text, backend, exempt);
     if (const auto& login = options.forward_auth) {
         write_haproxy_login_hold(text, backend, exempt + haproxy_open_paths(*login));
-        write_haproxy_login(text, *login, backend.login_socket, exempt);
+        write_haproxy_login(text, options, backend.login_socket, exempt);
     }
     write_path_redirects(text, options);
     write_haproxy_removal(text, foreign_identity_headers(backend.route));
@@ -500,10 +524,7 @@ void write_haproxy_rules(Text& text, const HaproxyBackend& backend) {
         write_haproxy_redirect(text, haproxy_quoted(redirect_base(options)) + "%[pathq]", "");
     if (!options.host_header.empty())
         rule(text, "http-request set-header Host " + options.host_header);
-    if (options.body_limit_bytes.value_or(0) != 0) {
-        rule(text, fmt::format("http-request deny deny_status 413 if {{ req.body_size gt {} }}",
-                               *options.body_limit_bytes));
-    }
+    write_haproxy_body_limit(text, options);
     write_haproxy_hold(text, backend);
     if (speaks_tls(application.protocol)) {
         rule(text,

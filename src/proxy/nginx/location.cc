@@ -286,10 +286,11 @@ class PlaceWriter {
     }
 
     void redirects() {
-        for (const auto& [from, to, status] : options_.redirects) {
-            text_.open(fmt::format("if ($uri = {})", parameter(from)));
-            text_.line(fmt::format("return {} {};", status, parameter(to)));
-            text_.close();
+        for (const service::Redirect& each : options_.redirects) {
+            write_line_if(text_, fmt::format("$uri = {}", parameter(each.from)),
+                          fmt::format("return {} \"{}{}\";", each.status,
+                                      place_.values.refer_to_text(each.to),
+                                      has_own_query(each) ? "$scrimp_more_args" : "$is_args$args"));
         }
     }
 
@@ -362,7 +363,8 @@ class PlaceWriter {
     /// What follows the upstream in proxy_pass.
     [[nodiscard]] std::string_view rest() const { return prefix_.empty() ? "" : "/$scrimp_rest"; }
 
-    /// Gives redirects of the application to itself the site's name and prefix.
+    /// Gives redirects of the application to itself the site's name and prefix, and the paths of
+    /// its cookies the prefix.
     void own_redirects() {
         const bool rewrites =
             module_ == "proxy" && (!prefix_.empty() || !options_.host_header.empty());
@@ -381,6 +383,8 @@ class PlaceWriter {
         }
         if (prefix_.empty()) return;
         line_of("redirect", fmt::format("\"~{}\" {}$1$2", prefixing_pattern(prefix_), prefix_));
+        line_of("cookie_path",
+                fmt::format("\"~^{}$\" {}$1$2", cookie_path_pattern(prefix_), prefix_));
     }
 
     void proxying(Traffic traffic) {
@@ -527,8 +531,11 @@ class PlaceWriter {
 
     /// A location with a header of its own does not inherit those of its server.
     void headers(Traffic traffic) {
-        const auto own = nginx_request_headers(place_.route, place_.path,
-                                               traffic != Traffic::Preflights, place_.values);
+        auto own = nginx_request_headers(place_.route, place_.path, traffic != Traffic::Preflights,
+                                         place_.values);
+        // nginx also takes a look-alike of this header for a preflight. The application must agree.
+        if (traffic == Traffic::Preflights)
+            own.push_back({"Access-Control-Request-Method", "$http_access_control_request_method"});
         // A preflight skips the login, so it must never be able to upgrade its connection.
         const bool upgrades = traffic != Traffic::Preflights;
         if (module_ == "proxy" && upgrades && std::ranges::equal(own, place_.inherited_headers))
@@ -599,6 +606,16 @@ void write_origin_maps(Text& text, const service::RoutingTable& table) {
             text.line(fmt::format("\"~^{}$\" {};", nginx_pattern(origin.text), origin.text));
         text.close();
     }
+}
+
+void write_redirect_map(Text& text, const service::RoutingTable& table) {
+    const auto needs_map = [](const service::Route& route) {
+        return std::ranges::any_of(route.application.options->redirects, has_own_query);
+    };
+    if (!std::ranges::any_of(table.routes, needs_map)) return;
+    text.open("map $is_args $scrimp_more_args");
+    text.line("? &$args;");
+    text.close();
 }
 
 void write_redirect(Text& text, std::string_view url) {

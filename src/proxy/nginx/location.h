@@ -84,6 +84,9 @@ void write_place(Text& text, const NginxPlace& place);
 /// Writes to the http block what the places with `cors-origins` need.
 void write_origin_maps(Text& text, const service::RoutingTable& table);
 
+/// Writes to the http block what the places with `redirects` need.
+void write_redirect_map(Text& text, const service::RoutingTable& table);
+
 /// Writes to a location: a permanent redirect.
 void write_redirect(Text& text, std::string_view url);
 

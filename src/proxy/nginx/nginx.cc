@@ -62,6 +62,7 @@
 #include "proxy/nginx/sites.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/underscores.h"
 #include "proxy/nginx/uploads.h"
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/upstreams.h"
@@ -102,13 +103,7 @@ class Renderer {
           domains_(nginx_domains(table, index_)),
           upstream_names_(nginx_upstream_names(routes_of(table))),
           sites_(table, options_, index_, upstream_names_) {
-        // nginx reads the headers before Host with the settings of the handshake's server, so every
-        // server can receive those with an underscore.
-        options_.removes_look_alikes =
-            !trusts_headers(options) &&
-            std::ranges::any_of(table.routes, [](const service::Route& route) {
-                return route.application.options->underscore_headers == true;
-            });
+        options_.removes_look_alikes = sites_.underscores().are_forwarded();
         domains_.shared[options.https_port];  // Needed even without applications on this port.
     }
 
@@ -118,6 +113,7 @@ class Renderer {
         line_of_generation(generation_words, ".");
         write_nginx_http(text_, nginx_http(options_));
         write_capacity_comment(text_, configured_capacity_);
+        sites_.underscores().write_comment(text_);
         tls_.write_facts(text_);
         write_away(text_, away_);
         write_closed_note(text_, index_.closed());
@@ -139,6 +135,7 @@ class Renderer {
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
+        write_redirect_map(text_, table_);
         write_caching_maps(text_, table_);
         write_limit_zones(text_, table_);
         hash_bucket();
@@ -283,6 +280,12 @@ class Renderer {
         if (!plain_domains_.empty()) write_hsts_choice(text_);
     }
 
+    /// A server without sites needs this too, because a default server reads the headers before
+    /// Host.
+    void allow_underscores(std::uint16_t port) {
+        if (sites_.underscores().are_forwarded_on(port)) text_.line(nginx_allow_underscores);
+    }
+
     /// A CDN in front may redirect the authority to https_port.
     [[nodiscard]] bool has_challenges(std::uint16_t port) const {
         return !options_.challenge_socket.empty() &&
@@ -300,6 +303,7 @@ class Renderer {
         }
         server_names(leads);
         text_.line("server_tokens off;");
+        allow_underscores(options_.http_port);
         generation_location();
         identity_location();
         const bool challenges = has_challenges(options_.http_port);
@@ -325,6 +329,7 @@ class Renderer {
         write_nginx_listen(text_, options_, port, " default_server");
         server_names(leads);
         text_.line("server_tokens off;");
+        allow_underscores(port);
         mapped_sites(port, !leads.empty(), "return 503;");
         text_.close();
         text_.blank();
@@ -407,6 +412,7 @@ class Renderer {
         tls_.write_listen(text_, port, group.is_default);
         is_single ? write_server_name(text_, domains_of(leads)) : group_names(group);
         text_.line("server_tokens off;");
+        allow_underscores(port);
         tls_.write(text_, certificate);
         redirect_unsecured(port, group.is_default);
         is_single ? single_site(port, leads.front().second)
@@ -435,6 +441,7 @@ class Renderer {
         if (!plain) tls_.write_listen(text_, paths.port, false);
         write_names(text_, server, number);
         text_.line("server_tokens off;");
+        allow_underscores(paths.port);
         if (first_path != "/") refuse_ambiguous_paths();
         if (has_http_port) {
             generation_location();

@@ -102,7 +102,7 @@ TEST(NginxOwnServers, write_shared_directives_once) {
     const std::string_view site = R"("paths": ["/a", "/b"], "request-headers": {"X-A": "b"})";
     for (const std::string_view directive :
          {"gzip on;", "proxy_set_header Host ", "proxy_set_header x-a ",
-          "add_header X-Frame-Options ", "proxy_connect_timeout "}) {
+          "add_header Referrer-Policy ", "proxy_connect_timeout "}) {
         EXPECT_EQ(count_in_site(site, directive), 1U) << directive;
     }
 }

@@ -67,7 +67,8 @@ NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& 
       main_routes_(main_routes(table)),
       plain_ports_(service::plain_ports(table, options.http_port)),
       logins_(table.routes),
-      address_lists_(table) {}
+      address_lists_(table),
+      underscores_(table, options) {}
 
 std::size_t NginxSites::upstream_owner(std::size_t route) const {
     const std::size_t main = main_routes_[route];
@@ -97,9 +98,11 @@ NginxSites::Inherited NginxSites::write_inherited(Text& text, const NginxPaths& 
     // A location cannot remove a response header that it inherits.
     inherited.has_default_headers =
         std::ranges::all_of(rules, [](const service::RouteMatcher& rule) {
-            return std::ranges::all_of(default_headers, [&rule](const DefaultHeader& header) {
+            const auto keeps = [&rule](const DefaultHeader& header) {
                 return keeps_default_header(rule.options(), header);
-            });
+            };
+            return rule.options().compression.value_or(true) &&
+                   std::ranges::all_of(default_headers, keeps);
         });
     if (inherited.has_default_headers) write_default_headers(text, plain);
     // The shortest path comes last, and longer ones usually have its headers.
@@ -123,8 +126,8 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     const auto needs_underscores = [](const service::RouteMatcher& rule) {
         return rule.options().underscore_headers == true;
     };
-    if (options_.removes_look_alikes && std::ranges::any_of(rules, needs_underscores))
-        text.line("underscores_in_headers on;");
+    if (underscores_.need_option_on(paths.port) && std::ranges::any_of(rules, needs_underscores))
+        text.line(nginx_allow_underscores);
     NginxForwardings forwardings;
     const auto write_rule = [&](std::string_view name, const service::RouteMatcher& rule) {
         const auto number = static_cast<std::size_t>(&rule - rules.data());

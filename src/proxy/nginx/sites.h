@@ -14,6 +14,7 @@
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/site_values.h"
+#include "proxy/nginx/underscores.h"
 #include "service/routing/login_services.h"
 #include "service/routing/places.h"
 #include "service/routing/routing_table.h"
@@ -55,6 +56,7 @@ class NginxSites {
     void write_origin(Text& text, const RenderOptions& options, const Origin& origin,
                       NginxSiteValues& values) const;
     [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
+    [[nodiscard]] const NginxUnderscores& underscores() const { return underscores_; }
 
   private:
     /// What the locations of a server inherit from it.
@@ -86,6 +88,7 @@ class NginxSites {
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
     NginxAddressLists address_lists_;
+    NginxUnderscores underscores_;
 };
 
 }  // namespace scrimp::proxy

@@ -14,6 +14,7 @@
 #include "proxy/generator/asserted_headers.h"
 #include "proxy/generator/forwarded_for.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/etags.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
@@ -24,7 +25,7 @@ namespace {
 
 /// In the order of default_headers.
 constexpr std::array<std::string_view, default_headers.size()> variables = {
-    "scrimp_hsts", "scrimp_type_options", "scrimp_frame_options", "scrimp_referrer_policy"};
+    "scrimp_hsts", "scrimp_type_options", "scrimp_referrer_policy"};
 
 constexpr std::string_view hsts_of_host = "$scrimp_hsts_of_host";
 
@@ -277,6 +278,11 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
         const bool upgrade = name == "Connection" || name == "Upgrade";
         if (!upgrade || module != "grpc") write(name, value);
     }
+    // The other requests go to the cache or an authentication service, or are preflights.
+    if (upgrades && module != "grpc") {
+        write("If-Match", "$scrimp_if_match");
+        write("If-None-Match", "$scrimp_if_none_match");
+    }
     for (const std::string_view name : removed_headers) write(name, "''");
     for (const std::string_view name : connection_headers) write(name, "''");
     const auto asserted = asserted_headers(options);
@@ -321,6 +327,7 @@ void write_default_headers(Text& text, bool plain, const service::Options& optio
         text.line(fmt::format("add_header {} {}${} always;", header.name,
                               std::exchange(read_first, ""), variables[i]));
     }
+    if (options.compression.value_or(true)) text.line(nginx_mark_etag);
 }
 
 NginxRequest nginx_request(const RenderOptions& options, bool plain) {
@@ -342,6 +349,7 @@ void write_variables(Text& text, const RenderOptions& options,
     text.line("# Reading this variable empties each default header that the application has sent.");
     write_answer_variables(text);
     write_nginx_variable(text, "scrimp_site", "");
+    write_etag_maps(text);
     if (!options.trusted_proxies.empty()) write_trusted_variables(text, options);
     write_asserted_variables(text, options);
     if (!without_hsts.empty()) write_hsts_by_host(text, without_hsts);

@@ -36,6 +36,7 @@ inline constexpr std::string_view nginx_answer = "$scrimp_defaults";
 
 /// Writes to a server or location the default headers that `options` keep. A response gets those
 /// that the application does not send itself. A `plain` server has no TLS, and so sends no HSTS.
+/// This also marks the ETags of compressed responses.
 void write_default_headers(Text& text, bool plain, const service::Options& options = {});
 
 /// Writes to a server if write_variables() received domains without HSTS.

@@ -107,6 +107,7 @@ struct Rollout::State {
     AwayDomains away{};
     std::set<std::string> served_busy{};  ///< The busy certificates of the last table served.
     std::vector<service::Domain> foreign{};
+    std::optional<std::vector<std::uint16_t>> foreign_ports{};
     std::uint32_t request_capacity = context.config.options.request_capacity;
     CaDirectory ca_directory{};
     std::vector<Endpoint> relayed{};
@@ -202,6 +203,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     source.certificates = options.certificates;
     options.foreign = foreign;
     options.relayed = relayed;
+    options.foreign_ports = foreign_ports;
     options.request_capacity = request_capacity;
     options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
     if (source.table == table) options.container_endpoints = container_endpoints;
@@ -369,7 +371,9 @@ void Rollout::handle_shared_table(Instant now, std::shared_ptr<const service::Ro
     state_->handle_change(now);
 }
 
-void Rollout::set_foreign(std::vector<service::Domain> domains) {
+void Rollout::set_foreign(std::vector<service::Domain> domains,
+                          std::optional<std::vector<std::uint16_t>> ports) {
+    state_->foreign_ports = std::move(ports);
     state_->foreign = std::move(domains);
 }
 

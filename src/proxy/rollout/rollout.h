@@ -150,8 +150,9 @@ class Rollout {
     void handle_table(Instant now, const service::RoutingTable& table);
     /// The same without a copy. The table must not change.
     void handle_shared_table(Instant now, std::shared_ptr<const service::RoutingTable> table);
-    /// Sets RenderOptions::foreign for the next rollout.
-    void set_foreign(std::vector<service::Domain> domains);
+    /// Sets RenderOptions::foreign and RenderOptions::foreign_ports for the next rollout.
+    void set_foreign(std::vector<service::Domain> domains,
+                     std::optional<std::vector<std::uint16_t>> ports = {});
     /// Sets RenderOptions::request_capacity for the next rollout.
     void set_request_capacity(std::uint32_t capacity);
     /// Decides RenderOptions::uses_ca_directory, from the next rollout on.

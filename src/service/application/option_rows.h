@@ -201,8 +201,7 @@ inline constexpr std::tuple option_rows = {
     OptionRow{option_key::security_headers, &Options::security_headers, codec::flag,
               option_role::tuning, Since{1},
               Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
-              Shown::All, "send `X-Content-Type-Options`, `X-Frame-Options` and `Referrer-Policy`",
-              "true"},
+              Shown::All, "send `X-Content-Type-Options` and `Referrer-Policy`", "true"},
     OptionRow{option_key::canary, &Options::canary, codec::canary, option_role::tuning, Since{1},
               Applies(OptionScope::Path, Protocols::All, Announced::Always, Directives::Shared),
               Shown::All,
@@ -320,8 +319,8 @@ inline constexpr std::tuple option_rows = {
               option_role::tuning, Since{8},
               Applies(OptionScope::Site, Protocols::Http, Announced::Always, Directives::Own),
               Shown::All,
-              "always forward [request headers with an underscore](requests.md#request-headers), "
-              "such as `api_key`",
+              "forward [request headers with an underscore](requests.md#request-headers) even if "
+              "your own nginx sites share the port",
               "false"},
     OptionRow{option_key::cache, &Options::cache, codec::flag, option_role::tuning, Since{8},
               Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),

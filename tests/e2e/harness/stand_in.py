@@ -7,6 +7,7 @@ import json
 import socket
 import threading
 import time
+import urllib.parse
 
 TEXT = b"".join(b'{"line": %d}\n' % number for number in range(5000))
 """Worth compressing."""
@@ -112,6 +113,25 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.begin(206 if "Range" in self.headers else 200, headers)
         if self.command != "HEAD":
             self.wfile.write(body)
+
+    def serve_document(self) -> None:
+        """/document/ETAG/BYTES compares tags as texts, as many applications do."""
+        tag, size = map(urllib.parse.unquote, self.path.split("/")[2:])
+        self.read_body()
+        if self.command == "PUT":
+            is_current = self.headers.get("If-Match") == tag
+            self.begin(200 if is_current else 412, {"Content-Length": 0})
+        elif self.headers.get("If-None-Match") == tag:
+            self.begin(304, {"ETag": tag})
+        else:
+            self.begin(200, {"Content-Type": "application/json; charset=utf-8", "ETag": tag,
+                             "Content-Length": size})
+            self.wfile.write(TEXT[:int(size)])
+
+    def serve_cookie(self) -> None:
+        """/cookie/?HEADER"""
+        self.begin(200, {"Set-Cookie": urllib.parse.unquote(self.path.split("?")[1]),
+                         "Content-Length": 0})
 
     def serve_pieces(self) -> None:
         """Each piece follows when the test has seen the one before."""

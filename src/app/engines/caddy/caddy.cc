@@ -1,5 +1,7 @@
 #include "app/engines/caddy/caddy.h"
 
+#include <fstream>
+
 #include "app/engines/caddy/check.h"
 #include "app/engines/common/error_log.h"
 #include "app/engines/common/processes.h"
@@ -8,6 +10,7 @@
 #include "base/strings.h"
 #include "proxy/caddy/last_resort.h"
 #include "proxy/caddy/logs.h"
+#include "runtime/host/command.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
@@ -66,6 +69,16 @@ class CaddyEngine final : public Engine {
         facts.main = "the running caddy";
         facts.is_told = true;
         facts.include_remedy = "start caddy with --config " + facts.target;
+        // Debian has backported the removal, so only its log message identifies those builds.
+        std::ifstream program(runtime::find_program(facts.name), std::ios::binary);
+        for (std::string line; std::getline(program, line);) {
+            if (line.find("header containing underscore") == std::string::npos) continue;
+            facts.conflicts.push_back(
+                {"underscores", admin::Verdict::Warning,
+                 "this Caddy removes request headers with an underscore, such as api_key",
+                 "if a site needs them, use nginx or HAProxy"});
+            break;
+        }
     }
 
     Result<std::vector<ProxyChange>> plan_setup(const Config& config) const override {

@@ -67,6 +67,7 @@ struct ProxyChange {
 struct ForeignSites {
     std::vector<service::ForeignSite> all{};
     bool is_complete = true;  ///< False if this user may not read some file.
+    std::optional<std::vector<std::uint16_t>> ports{};  ///< RenderOptions::foreign_ports.
     /// RenderOptions::request_capacity, which is read from the same files.
     std::uint32_t request_capacity = 0;
     /// True if the proxy can use the system's CA directory, and the operator's settings permit it.

@@ -9,6 +9,7 @@
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
 #include "app/engines/nginx/sites.h"
+#include "proxy/nginx/underscores.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {
@@ -48,6 +49,11 @@ void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::
     for (std::string& lost : find_lost_addresses(facts.main, includes, listen_addresses(text))) {
         facts.conflicts.push_back(
             {"listen", Verdict::Problem, std::move(lost), "change that line, and reload nginx"});
+    }
+    if (auto removal = proxy::removed_underscores_in(text)) {
+        facts.conflicts.push_back(
+            {"underscores", Verdict::Warning, *std::move(removal),
+             "if a site needs them, see \"Request headers\" in requests.md of the manual"});
     }
     const std::vector<std::string> lifted = find_lifted_rules(facts.main, facts.target, text);
     if (!lifted.empty()) {

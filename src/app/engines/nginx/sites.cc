@@ -32,15 +32,18 @@ std::vector<std::string> domains_named(const NginxDirective& server_name) {
 }
 
 void add_sites(const std::string& file, std::string_view text, const proxy::RenderOptions& web,
-               ForeignSites& found) {
+               ForeignSites& found, std::set<std::uint16_t>& all_ports) {
     std::map<std::size_t, std::set<std::uint16_t>> ports_of_servers;
     for (const NginxDirective& listen : find_nginx_directives(text, "listen")) {
         if (listen.parameters.empty()) continue;
-        ports_of_servers[listen.block_begin].insert(listened_port(listen.parameters.front()));
+        const std::uint16_t port = listened_port(listen.parameters.front());
+        ports_of_servers[listen.block_begin].insert(port);
+        if (port != 0) all_ports.insert(port);
     }
     for (const NginxDirective& names : find_nginx_directives(text, "server_name")) {
         std::set<std::uint16_t> ports = ports_of_servers[names.block_begin];
         // Without any, the port is 80 or stands in an included file.
+        if (ports.empty()) all_ports.insert(80);
         if (ports.empty() || ports.contains(web.http_port) || ports.contains(web.https_port))
             ports.insert({web.http_port, web.https_port});
         for (const std::string& domain : domains_named(names)) {
@@ -60,8 +63,9 @@ ForeignSites find_nginx_sites(const std::string& main, const std::string& target
     const auto is_hidden = [&includes](const std::filesystem::path& file) {
         return !includes.target_behind(file) && is_denied(file);
     };
+    std::set<std::uint16_t> ports;
     const auto visit = [&](const std::filesystem::path& file, const std::string& text) {
-        add_sites(file, text, web, found);
+        add_sites(file, text, web, found, ports);
         for (const NginxDirective& include : find_nginx_directives(text, "include")) {
             for (const std::string& pattern : include.parameters) {
                 found.is_complete &= !is_denied((folder / pattern).parent_path()) &&
@@ -69,7 +73,8 @@ ForeignSites find_nginx_sites(const std::string& main, const std::string& target
             }
         }
     };
-    (void)visit_nginx_files(main, includes, visit);
+    if (visit_nginx_files(main, includes, visit) && found.is_complete)
+        found.ports.emplace(ports.begin(), ports.end());
     sort_and_deduplicate(found.all);
     return found;
 }

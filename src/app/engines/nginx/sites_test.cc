@@ -29,5 +29,22 @@ TEST(NginxSites, are_the_names_of_every_file_but_ours) {
     EXPECT_EQ(found, "*.lab.example:8443 blog.example:80 blog.example:443 lab.example:8443 ");
 }
 
+TEST(NginxSites, list_the_ports_of_all_servers_of_the_operator) {
+    const ScratchDirectory folder;
+    const auto ports = [&folder] {
+        return find_nginx_sites(folder.path() / "main", folder.path() / "ours.conf", {}).ports;
+    };
+    using Ports = std::vector<std::uint16_t>;
+    EXPECT_EQ(ports(), std::nullopt);
+    std::ofstream(folder.path() / "main") << "http { include *.conf; }";
+    std::ofstream(folder.path() / "ours.conf") << "server { listen 443; }";
+    EXPECT_EQ(ports(), Ports{});
+    std::ofstream(folder.path() / "blog.conf") << R"(
+        server { server_name ~^b; include tls; }
+        server { listen unix:/run/a; listen localhost:81; })";
+    std::ofstream(folder.path() / "tls") << "listen [::]:8443 ssl;";
+    EXPECT_EQ(ports(), (Ports{80, 81, 8443}));
+}
+
 }  // namespace
 }  // namespace scrimp::app
