@@ -18,10 +18,12 @@ from harness.memory_group import MemoryGroup
 from harness.network import free_port
 from harness.node import Node, application, scrimplb
 from harness.request_case import ENGINE
+from harness.size import slow
 from harness.wait import wait_until
 
 SHOP, CHAT = "shop.scrimp.test", "chat.scrimp.test"
 CAPACITY, TOTAL_SHARE, ORDINARY_SHARE, DYNAMIC_SHARE = 256, 200, 125, 75
+QUEUE_MAX = 250
 WEBSOCKET = ("Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
              "Sec-WebSocket-Key: c2NyaW1wIHNjcmltcCBsYg==\r\n")
 
@@ -320,22 +322,32 @@ class ConcurrencyLimit(IsolationCase):
     def test_status_blames_the_limit_for_its_rejections(self):
         self.serve(**{"concurrency-limit": 4})
         self.fill(4)
-        with ThreadPoolExecutor(20) as threads:
-            late = threads.map(lambda _: self.cluster.get(SHOP, seconds=40).status, range(20))
-            self.assertEqual(set(late), {503})
+        self.start_requests(QUEUE_MAX + 20)
         wait_until(lambda: "concurrency-limit 8" in self.status(), 30, "status names the limit")
         self.assertNotIn("application's log", self.status())
+
+    @slow
+    def test_requests_wait_behind_slow_ones(self):
+        self.serve(**{"concurrency-limit": 1})
+        with ThreadPoolExecutor(3) as threads:
+            jobs = [threads.submit(self.cluster.get, SHOP, "/hang", seconds=120) for _ in range(3)]
+            for _ in jobs:
+                wait_until(self.waiting, 30, "the next job runs")
+                time.sleep(12)
+                self.assertEqual(self.waiting(), 1)
+                with self.servers[0].waiting.pop() as job:
+                    job.sendall(b"HTTP/1.1 204 OK\r\nConnection: close\r\n\r\n")
+        self.assertEqual([each.result().status for each in jobs], 3 * [204])
 
     def test_it_applies_to_all_backends_and_paths_together(self):
         self.serve(2, **{"concurrency-limit": 4, "path-options": [{"path": "/a", "hsts": False}]})
         wait_until(lambda: time.localtime()[4:6] < (59, 40), 30, "nginx's hour is not ending")
         for _ in range(4):
             self.fill(1)
-        with ThreadPoolExecutor(2) as threads:  # Both wait until their time is up.
-            late = [threads.submit(self.cluster.get, SHOP, path, seconds=40)
-                    for path in ("/", "/a")]
-            self.assertEqual(self.cluster.get(CHAT).status, 200)
-        self.assertEqual([each.result().status for each in late], [503, 503])
+        for path in ("/", "/a"):  # They wait, or HAProxy rejects them.
+            with contextlib.suppress(TimeoutError):
+                self.assertEqual(self.cluster.get(SHOP, path, seconds=2).status, 503)
+        self.assertEqual(self.cluster.get(CHAT).status, 200)
         for server in self.servers:
             server.release()
         self.wait_shop()

@@ -16,7 +16,7 @@ has_other_backend() {
 # A spot notice arrives two minutes ahead. The last healthy backend serves for most of that time.
 hand_over() {
     local output deadline=$(($(uptime_seconds) + 90))
-    if has_other_backend && output=$(timeout 60 scrimplb drain --wait); then
+    if has_other_backend && output=$(timeout 60 scrimplb drain --wait --force); then
         echo "$output"
         [[ $output = *'no other backend'* ]] || return 0
         scrimplb undrain

@@ -43,7 +43,8 @@ is_launching_backend() {
 # Succeeds only if the balancer confirms that another backend serves the site.
 is_dispensable() {
     local output
-    output=$(timeout 60 scrimplb drain --wait) && [[ $output != *'no other backend'* ]] && return
+    output=$(timeout 60 scrimplb drain --wait --force) &&
+        [[ $output != *'no other backend'* ]] && return
     scrimplb undrain
     return 1
 }

@@ -32,6 +32,7 @@ struct Wish {
     std::optional<std::string> application{};
     std::string target{};  ///< If it is set, `application` is the name of that instance.
     bool wait = false;
+    bool is_forced = false;
     std::optional<Duration> timeout{};
     std::optional<bool> on{};
     std::string reason{};
@@ -86,7 +87,13 @@ void read_wait(Fields& fields, Wish& wish) {
     wish.timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
 }
 
+void read_drain(Fields& fields, Wish& wish) {
+    read_wait(fields, wish);
+    wish.is_forced = fields.flag("force").value_or(false);
+}
+
 void read_deploy(Fields& fields, Wish& wish) {
+    wish.is_forced = fields.flag("force").value_or(false);
     wish.timeout = fields.duration("timeout", step_timeout_min, step_timeout_max);
     wish.ticket = fields.text("ticket").value_or("");
     wish.failure = fields.text("failure").value_or("");
@@ -111,7 +118,7 @@ void begin(const Parts& parts, Goal goal, const Wish& wish, const Reply& reply) 
     if (goal == Goal::Drain) report_drained_caches(*progress, cached_sites(parts, wish));
     const std::string emptied = goal == Goal::Deploy ? cached_sites(parts, wish, true) : "";
     parts.deployments.begin(
-        goal, wish.application, wish.target, wish.timeout,
+        goal, wish.application, wish.target, wish.timeout, wish.is_forced,
         {.progress = [progress](const std::string& sentence) { progress->report(sentence); },
          .done =
              [progress](const service::DeploymentEnded& end) {
@@ -129,6 +136,7 @@ void begin(const Parts& parts, Goal goal, const Wish& wish, const Reply& reply) 
 void drain(const Parts& parts, const Wish& wish, const Reply& reply) {
     if (wish.wait) return begin(parts, Goal::Drain, wish, reply);
     const Result<void> withdrawn = parts.backend.withdraw(wish.application);
+    if (withdrawn) parts.backend.keep_drain(wish.application);
     AdminProgress progress(reply);
     report_drained_caches(progress, cached_sites(parts, wish));
     progress.finish(withdrawn.has_value(), withdrawn
@@ -232,7 +240,7 @@ void add_backend_pages(HttpRouter& router, Backend* backend, DeploymentDriver* d
             act({*backend, *deployments, *reports, loop, in_force}, wish, reply);
         };
     };
-    router.post("/v1/drain", action(drain, read_wait), "/v1/status");
+    router.post("/v1/drain", action(drain, read_drain), "/v1/status");
     router.post("/v1/ready", action(make_ready, read_wait), "/v1/status");
     router.post("/v1/deploy", action(deploy, read_deploy), "/v1/status");
     const auto maintenance = [backend, of_node = std::move(of_node),

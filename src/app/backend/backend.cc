@@ -8,6 +8,7 @@
 #include <boost/asio/post.hpp>
 
 #include "admin/judgement/words.h"
+#include "app/config/container_file.h"
 #include "app/config/fields.h"
 #include "base/machine.h"
 #include "base/sorted.h"
@@ -258,6 +259,16 @@ Backend::Backend(boost::asio::io_context& loop, runtime::FileThread& files, cons
         if (std::exchange(loopback_[subject], outcome.loopback) != outcome.loopback)
             announce_soon();
     });
+    drains_ = std::move(said.drains);
+    forget_drains([this, boot = current_boot()](const auto& which) {
+        return boot.empty() || drains_.at(which.value_or("")) != boot || !must_serve(which);
+    });
+    for (const auto& [application, boot] : drains_) {
+        const auto which = application.empty() ? std::nullopt : std::optional(application);
+        health_.set_draining(now, which);
+        runtime::log_warning("drain: " + named(which) +
+                             " is drained, as before the restart; end it: scrimplb undrain");
+    }
     devices_.set_applications(applications_);
     set_subjects();
 }
@@ -386,6 +397,7 @@ void Backend::apply(const Config& config, std::function<void()> known) {
     checks_ = config.checks;
     devices_.set_applications(applications_);
     set_subjects();
+    forget_drains([this](const auto& which) { return !must_serve(which); });
     cancel([this](const auto& which) { return !must_serve(which); },
            "is no longer configured here, so its drain has ended");
     if (known_ || !begun_ || !is_any_unknown()) return known();
@@ -512,6 +524,26 @@ Result<void> Backend::withdraw(const std::optional<std::string>& application) {
     return {};
 }
 
+void Backend::keep_drain(const std::optional<std::string>& application) {
+    // The application may be restarting together with the node, which would miss its undrain.
+    if (stopping_ || !must_serve(application)) return;
+    if (drains_.emplace(application.value_or(""), current_boot()).second) save_drains();
+}
+
+void Backend::forget_drains(
+    const std::function<bool(const std::optional<std::string>&)>& has_ended) {
+    const auto is_over = [&](const auto& each) {
+        return has_ended(each.first.empty() ? std::nullopt : std::optional(each.first));
+    };
+    if (std::erase_if(drains_, is_over) > 0) save_drains();
+}
+
+void Backend::save_drains() {
+    keep("the drains have changed", [](const Result<std::string>& saved) {
+        if (!saved) runtime::log_warning(saved.error().message);
+    });
+}
+
 void Backend::drain(const std::optional<std::string>& application, Drained done,
                     Progress progress) {
     if (const Result<void> withdrawn = withdraw(application); !withdrawn) {
@@ -551,6 +583,7 @@ Result<void> Backend::resume(const std::optional<std::string>& application) {
     const auto is_meant = [&](const std::optional<std::string>& which) {
         return !application || (which && service::is_instance_of(*which, *application));
     };
+    forget_drains(is_meant);
     cancel(is_meant, "is not safe to stop: its drain was ended");
     return {};
 }
@@ -621,7 +654,9 @@ void Backend::set_weight(const std::string& application, std::optional<std::uint
 }
 
 void Backend::keep(const std::string& sentence, const Said& said) {
-    file_.save(files_, {.maintenance = health_.maintenance(), .weights = weights_}, sentence, said);
+    file_.save(files_,
+               {.maintenance = health_.maintenance(), .weights = weights_, .drains = drains_},
+               sentence, said);
 }
 
 Result<void> Backend::must_serve(const std::optional<std::string>& application) const {

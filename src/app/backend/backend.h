@@ -116,6 +116,8 @@ class Backend {
     /// resume() or a restart. Fails if this backend does not serve it. Like the functions
     /// below, it also takes one entry of service::instance_names().
     [[nodiscard]] Result<void> withdraw(const std::optional<std::string>& application);
+    /// Makes a withdraw() outlast a restart of the node, but not a reboot.
+    void keep_drain(const std::optional<std::string>& application);
     /// Calls withdraw(), then waits for the balancers. `done` is called once, perhaps before this
     /// returns. `progress` is called before that, whenever something changes.
     void drain(const std::optional<std::string>& application, Drained done, Progress progress);
@@ -191,6 +193,9 @@ class Backend {
                 const std::string& why);
     /// Saves the operator's settings; see OperatorFile::save.
     void keep(const std::string& sentence, const Said& said);
+    /// Removes the kept drains for whose application `has_ended` returns true.
+    void forget_drains(const std::function<bool(const std::optional<std::string>&)>& has_ended);
+    void save_drains();
 
     boost::asio::io_context& loop_;
     runtime::FileThread& files_;
@@ -206,6 +211,7 @@ class Backend {
     std::vector<std::string> names_;  ///< Of `applications_`, sorted, each once.
     OperatorFile file_;
     Weights weights_;
+    Drains drains_;                    ///< Those of keep_drain().
     runtime::RepeatedLines repeated_;  ///< About applications that fail again and again.
     EarlierBalancers earlier_balancers_;
     service::Health health_;

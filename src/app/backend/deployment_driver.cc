@@ -16,6 +16,7 @@ namespace scrimp::app {
 
 using service::Availability;
 using Goal = service::Deployment::Goal;
+using OnTimeout = service::Deployment::OnTimeout;
 
 /// `drain-timeout` may be 0s, which would let no step wait at all.
 constexpr Duration step_timeout_least = std::chrono::seconds{2};
@@ -62,14 +63,19 @@ Result<void> DeploymentDriver::may_deploy(const std::string& application) const 
 
 void DeploymentDriver::begin(Goal goal, const std::optional<std::string>& application,
                              const std::string& target, std::optional<Duration> timeout,
-                             Client client) {
+                             bool is_forced, Client client) {
     Result<void> possible = backend_.must_serve(application);
     if (possible && goal == Goal::Deploy) possible = may_deploy(application_of(application));
     if (!possible) return client.done({false, possible.error().message});
     const std::int64_t ticket = runtime::random_call_number();
+    const bool was_drained = std::ranges::any_of(backend_.conditions(application), [](auto& each) {
+        return each.condition.reason == service::reason::draining;
+    });
+    const OnTimeout on_failure = was_drained ? OnTimeout::KeepDrain : OnTimeout::EndDrain;
     service::Deployment deployment(
         runtime::now(), goal, application.value_or(""),
-        timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)));
+        timeout.value_or(std::max(backend_.drain_longest(), step_timeout_least)),
+        is_forced ? OnTimeout::GoOn : on_failure);
     std::vector<std::string> sockets;
     for (const service::Application& each : backend_.applications()) {
         const std::string& socket = each.options->application_socket;
@@ -147,18 +153,28 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
         if (service::instance_name(each) == run.application)
             instance = service::instance_name(backend_.located(each));
     }
+    // Version 0.5 counts connections only for a deployment. A drain therefore asks like one that
+    // waits, unless that would replace the ticket of a real one.
+    const auto deploys_it = [&run](const auto& other) {
+        return other.second.goal == Goal::Deploy &&
+               application_of(other.second.application) == application_of(run.application);
+    };
+    const bool asks_as_waiting = run.goal == Goal::Drain && std::ranges::none_of(runs_, deploys_it);
+    const service::TurnWish usual = asks_as_waiting ? service::TurnWish::Wait : ask.wish;
     for (const auto& [balancer, can_report] : balancers_.all()) {
-        const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
+        const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : usual;
         round->answers.push_back({balancer, can_report});
         if (balancer != calls_.self()) round->answers.back().out_of_reach = backend_.local_names();
         const service::RotationRequest request{application_of(run.application), wish, ticket,
                                                instance};
         if (can_report) requests[balancer] = struct_json(request);
     }
-    const auto take = [round](const std::string& balancer, const Json* body) {
+    const auto take = [round, usual](const std::string& balancer, const Json* body) {
         for (auto& answer : round->answers) {
             if (answer.balancer != balancer) continue;
             answer.report = read_answer<service::RotationReport>(body);
+            if (answer.report && usual != service::TurnWish::None)
+                answer.report->has_counts |= answer.report->applications.size() <= 1;
         }
     };
     calls_.call_all(
@@ -203,23 +219,27 @@ std::set<std::string> DeploymentDriver::companions_of(Goal goal, const std::stri
     return goal == Goal::Deploy ? names : std::set<std::string>();
 }
 
-void DeploymentDriver::begin_drain(std::int64_t ticket, const Run& run,
-                                   const service::BeginDrain& drain) {
+void DeploymentDriver::begin_drain(std::int64_t ticket, const Run& run) {
     const auto drained = [this, ticket](bool is_safe, const std::string& sentence) {
         call(ticket, [&](auto& each) { each.handle_drained(runtime::now(), is_safe, sentence); });
     };
-    if (drain.hold) {
-        backend_.begin_restart(run.application.value_or(""), *drain.hold);
-        for (const std::string& each : run.companions)
-            backend_.withdraw_for_restart(each, *drain.hold);
-    }
+    // Until the command runs, the timeouts of the steps limit how long requests are held.
+    if (run.goal == Goal::Deploy) hold_requests(run, service::hold_longest);
+    if (run.goal == Goal::Drain) backend_.keep_drain(run.application);
     backend_.drain(run.application, drained, run.client.progress);
+}
+
+/// Leaves the announcement to the caller.
+void DeploymentDriver::hold_requests(const Run& run, Duration hold) {
+    backend_.begin_restart(run.application.value_or(""), hold);
+    for (const std::string& each : run.companions) backend_.withdraw_for_restart(each, hold);
 }
 
 void DeploymentDriver::end_drain(const Run& run) {
     const auto resume = [&](const std::optional<std::string>& application) {
         const Result<void> resumed = backend_.resume(application);
-        if (!resumed) run.client.progress(resumed.error().message);
+        if (!resumed) return run.client.progress(resumed.error().message);
+        handle_undrained(application);
     };
     resume(run.application);
     std::ranges::for_each(run.companions, resume);
@@ -260,19 +280,22 @@ void DeploymentDriver::end_deployment(const Run& run, const service::DeploymentE
 
 void DeploymentDriver::perform(std::int64_t ticket, Run& run,
                                const service::DeploymentAction& action) {
-    std::visit(
-        Overloaded{[&](const service::AskBalancers& asked) { ask(ticket, run, asked); },
-                   [&](const service::BeginDrain& drain) { begin_drain(ticket, run, drain); },
-                   [&](const service::RunOperatorCommand&) { run.client.run(ticket); },
-                   [&](const service::EndDrain&) { end_drain(run); },
-                   [&](const service::DeploymentProgress& progress) {
-                       run.client.progress(progress.sentence);
-                   },
-                   [&](const service::DeploymentEnded& end) {
-                       if (run.goal == Goal::Deploy) end_deployment(run, end);
-                       run.client.done(end);
-                   }},
-        action);
+    std::visit(Overloaded{[&](const service::AskBalancers& asked) { ask(ticket, run, asked); },
+                          [&](const service::BeginDrain&) { begin_drain(ticket, run); },
+                          [&](const service::RunOperatorCommand& command) {
+                              hold_requests(run, command.hold);
+                              (void)backend_.withdraw(run.application);
+                              run.client.run(ticket);
+                          },
+                          [&](const service::EndDrain&) { end_drain(run); },
+                          [&](const service::DeploymentProgress& progress) {
+                              run.client.progress(progress.sentence);
+                          },
+                          [&](const service::DeploymentEnded& end) {
+                              if (run.goal == Goal::Deploy) end_deployment(run, end);
+                              run.client.done(end);
+                          }},
+               action);
 }
 
 void DeploymentDriver::run_actions() {

@@ -42,9 +42,11 @@ class DeploymentDriver {
                      AbsentBalancers absent_balancers = nullptr);
 
     /// `application` may be one entry of service::instance_names(), which `target` has selected.
-    /// Without a timeout, each step has `drain-timeout`.
+    /// Without a timeout, each step has `drain-timeout`. With `is_forced`, running requests do not
+    /// fail the command.
     void begin(service::Deployment::Goal goal, const std::optional<std::string>& application,
-               const std::string& target, std::optional<Duration> timeout, Client client);
+               const std::string& target, std::optional<Duration> timeout, bool is_forced,
+               Client client);
     /// `failure` is empty after a success. Returns whether the deployment is still under way.
     bool handle_command(std::int64_t ticket, const std::string& failure);
     /// An operator has ended the drain of the application, or of all.
@@ -70,7 +72,8 @@ class DeploymentDriver {
                                                       const std::string& application,
                                                       const std::string& target,
                                                       const Client& client) const;
-    void begin_drain(std::int64_t ticket, const Run& run, const service::BeginDrain& drain);
+    void begin_drain(std::int64_t ticket, const Run& run);
+    void hold_requests(const Run& run, Duration hold);
     void end_drain(const Run& run);
     void send_missed_purges();
     void end_deployment(const Run& run, const service::DeploymentEnded& end);

@@ -8,19 +8,19 @@
 #include "admin/judgement/backend_faults.h"
 #include "admin/judgement/proxy_problems.h"
 #include "base/strings.h"
-#include "runtime/host/socket_table.h"
 
 namespace scrimp::app {
 
 BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliveries& deliveries,
                                runtime::PeerCalls& calls, const std::optional<Network>& tunnel,
-                               bool holds_requests)
+                               bool holds_requests, RequestCounter::Sweep sweep)
     : routes_(routes),
       proxy_(proxy),
       deliveries_(deliveries),
       calls_(calls),
       tunnel_(tunnel),
       holds_requests_(holds_requests),
+      requests_(proxy.generator().marks_long_lived, std::move(sweep)),
       responder_(calls.self(), routes.registry(),
                  [&deliveries](auto first) { return deliveries.delivery(first); }) {
     calls.serve(service::rotation_topic,
@@ -103,18 +103,13 @@ service::RotationReport BackendReports::rotation_of(const std::string& member,
                                        proxy_.is_silent(), routes_.start().met_at(),
                                        holds_requests_};
     service::RotationReport report = turns_.report(now, facts, member, request);
-    // Proxies close idle connections to a backend that they no longer route to.
-    for (service::ApplicationReport& application : report.applications) {
-        for (const Endpoint& endpoint : application.unrouted) {
-            const auto counts =
-                proxy_.connections_to(endpoint).value_or(runtime::ConnectionCounts());
-            application.connections += counts.all;
-            if (application.is_http) application.long_lived += counts.long_lived;
-        }
-        if (const std::string& socket = application.unrouted_socket; !socket.empty()) {
-            application.connections += runtime::count_unix_connections(socket).value_or(0);
-        }
-    }
+    // The same path on this machine is another socket.
+    const auto is_remote_socket = [&](const service::DrainedTarget& target) {
+        return member != calls_.self() && target.address.starts_with('/');
+    };
+    for (service::ApplicationReport& each : report.applications)
+        std::erase_if(each.targets, is_remote_socket);
+    requests_.count(now, request.ticket, report);
     return report;
 }
 

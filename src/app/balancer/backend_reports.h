@@ -9,6 +9,7 @@
 #include "admin/judgement/facts.h"
 #include "admin/judgement/unready_containers.h"
 #include "app/balancer/deliveries.h"
+#include "app/balancer/request_counter.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/queries/backend_report.h"
 #include "service/queries/delivery_responder.h"
@@ -22,7 +23,7 @@ class BackendReports {
     /// `holds_requests`: requests can wait for a deployment.
     BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliveries& deliveries,
                    runtime::PeerCalls& calls, const std::optional<Network>& tunnel,
-                   bool holds_requests);
+                   bool holds_requests, RequestCounter::Sweep sweep);
 
     void set_evidence(admin::EvidenceSource evidence) { evidence_ = std::move(evidence); }
     /// The listener is called whenever a backend asks for its report.
@@ -46,6 +47,7 @@ class BackendReports {
     runtime::PeerCalls& calls_;
     std::optional<Network> tunnel_;
     bool holds_requests_;
+    RequestCounter requests_;
     admin::EvidenceSource evidence_ = [](const auto&) { return admin::VisitorEvidence(); };
     std::function<void(const std::string&)> asked_ = [](const auto&) {};
     service::Turns turns_;

@@ -60,6 +60,7 @@ class Balancer {
     [[nodiscard]] RegistryDriver& routes() { return routes_; }
     [[nodiscard]] ProxyDriver& proxy() { return proxy_; }
     [[nodiscard]] Deliveries& deliveries() { return deliveries_; }
+    [[nodiscard]] LockoutDriver& lockouts() { return lockouts_; }
     [[nodiscard]] Generations& generations() { return generations_; }
     [[nodiscard]] RequestLog& request_log() { return request_log_; }
     [[nodiscard]] const LogRelay& log_relay() const { return log_relay_; }

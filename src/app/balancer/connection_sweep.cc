@@ -21,13 +21,6 @@ bool is_unix_target(const service::SiteTarget& target) {
     return target.address.starts_with('/');
 }
 
-Result<std::vector<OutgoingConnection>> connections_to_target(const service::SiteTarget& target) {
-    if (is_unix_target(target)) return runtime::list_unix_connections(target.address);
-    const auto endpoint = parse_endpoint(target.address);
-    if (!endpoint) return fail("the target must be an IP address with a port, or a path");
-    return runtime::list_connections(*endpoint);
-}
-
 /// Returns the sockets of the processes that may hold old connections, or nothing if this user may
 /// not see them. A process that still listens is never an old worker.
 std::optional<runtime::SocketsByInode> old_sockets(const ConnectionSweep& sweep,
@@ -77,7 +70,11 @@ class TargetSweeper {
                 result_.remaining.push_back(each.inode);
             }
         }
-        if (!long_lived.empty()) close_all(long_lived);
+        if (sweep_.is_dry_run) {
+            result_.long_lived.assign(long_lived.begin(), long_lived.end());
+        } else if (!long_lived.empty()) {
+            close_all(long_lived);
+        }
         return result_;
     }
 
@@ -143,12 +140,14 @@ void visit_fields(StructFields& json, ConnectionSweep& sweep) {
     json.required("started-by", sweep.started_by);
     json.required("locked-at", sweep.locked_at);
     json.unless_empty("sockets", sweep.sockets);
+    json.unless_empty("dry-run", sweep.is_dry_run);
 }
 
 void visit_fields(StructFields& json, SweepResult& result) {
     json.required("closed", result.closed);
     json.required("remaining", result.remaining);
     json.unless_empty("error", result.error, {FieldLimits::Text::Escaped});
+    json.unless_empty("long-lived", result.long_lived);
 }
 
 std::uint64_t milliseconds_since_boot() {
@@ -159,12 +158,12 @@ std::uint64_t milliseconds_since_boot() {
 }
 
 bool is_target_in_use(const service::SiteTarget& target) {
-    const auto connections = connections_to_target(target);
+    const auto connections = runtime::list_connections_to(target.address);
     return !connections || !connections->empty();
 }
 
 Result<SweepResult> sweep_connections(const ConnectionSweep& sweep, const SweptProxy& proxy) {
-    return connections_to_target(sweep.target).map([&](const auto& connections) {
+    return runtime::list_connections_to(sweep.target.address).map([&](const auto& connections) {
         return connections.empty() ? SweepResult() : TargetSweeper(sweep, proxy).run(connections);
     });
 }

@@ -31,12 +31,14 @@ struct ConnectionSweep {
     std::uint64_t locked_at = 0;   ///< When the proxy confirmed the lockout.
     /// SweepResult::remaining of the previous sweep, if there was one.
     std::optional<std::vector<std::uint32_t>> sockets{};
+    bool is_dry_run = false;  ///< Closes nothing, and fills SweepResult::long_lived instead.
 };
 
 struct SweepResult {
     std::size_t closed = 0;
     std::vector<std::uint32_t> remaining{};  ///< The inodes of old connections that are still open.
     std::string error{};                     ///< Why a long-lived connection is still open.
+    std::vector<std::uint32_t> long_lived{};  ///< The inodes that a dry run has found.
 };
 
 struct SweptProxy {

@@ -1,10 +1,14 @@
 #include "app/balancer/hold_gate_driver.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "proxy/generator/concurrency.h"
 #include "proxy/generator/hold.h"
 #include "runtime/host/log.h"
+#include "runtime/host/socket_table.h"
+#include "service/routing/guards.h"
 
 namespace scrimp::app {
 
@@ -17,7 +21,8 @@ HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Reg
                                const std::string& socket)
     : registry_(registry),
       has_low_connection_limit_(std::move(has_low_connection_limit)),
-      slots_(loop, std::bind_front(&HoldGateDriver::respond, this)),
+      slots_(loop, std::bind_front(&HoldGateDriver::respond, this),
+             std::bind_front(&HoldGateDriver::count_site_connections, this)),
       timer_(loop, [this](Instant now) {
           gate_.handle_deadline(now);
           run_actions();
@@ -61,15 +66,32 @@ std::size_t HoldGateDriver::waiting_max() const {
                                        : service::held_requests_max;
 }
 
+/// Drained backends are included, because their running requests keep their slots.
+std::size_t HoldGateDriver::count_site_connections(const std::string& site) const {
+    std::set<std::string> addresses;
+    for (const service::UpstreamStatus& each : registry_.statuses()) {
+        if (each.shown().options->concurrency_limit && proxy::concurrency_key(each.shown()) == site)
+            addresses.insert(service::target_address(*each.application, each.endpoint));
+    }
+    std::size_t count = 0;
+    for (const std::string& address : addresses) {
+        const auto connections = runtime::list_connections_to(address);
+        if (connections) count += connections->size();
+    }
+    return count;
+}
+
 void HoldGateDriver::handle_request(const admin::Request& request,
                                     std::shared_ptr<runtime::HttpReply> reply) {
     const std::size_t limit = waiting_max();
     if (requests_.size() >= limit) drop_disconnected();
+    // The queues of hung sites must leave room for other sites and for deployments.
+    if (requests_.size() >= limit) slots_.shorten_longest_queue(limit / 8);
     const service::HoldId id{++last_id_};
-    const auto slot = request.headers.find(std::string(proxy::slot_header));
-    requests_.emplace(id, Request{std::move(reply), slot == request.headers.end()
-                                                        ? std::nullopt
-                                                        : proxy::parse_slot(slot->second)});
+    const auto header = request.headers.find(std::string(proxy::slot_header));
+    auto slot = header == request.headers.end() ? std::nullopt : proxy::parse_slot(header->second);
+    if (slot) slot->may_wait = !request.headers.contains(std::string(proxy::slot_first_header));
+    requests_.emplace(id, Request{std::move(reply), std::move(slot)});
     gate_.handle_request(runtime::now(), id, proxy::applications_in_hold_path(request.path),
                          limit - std::min(limit, slots_.waiting()));
     run_actions();
@@ -89,6 +111,7 @@ void HoldGateDriver::respond(const service::SlotDecision& decision, const std::s
     admin::Response response{.content_type = std::string(admin::text_type)};
     if (decision.verdict == Verdict::Trial) response.status = proxy::slot_trial_status;
     if (decision.verdict == Verdict::Rejected) response.status = proxy::hold_rejected_status;
+    if (decision.verdict == Verdict::Busy) response.status = proxy::slot_busy_status;
     if (!epoch.empty()) response.headers.emplace(proxy::epoch_header, epoch);
     request.mapped().reply->send(response);
 }

@@ -38,6 +38,7 @@ class HoldGateDriver {
     };
 
     [[nodiscard]] std::size_t waiting_max() const;
+    [[nodiscard]] std::size_t count_site_connections(const std::string& site) const;
     void respond(const service::SlotDecision& decision, const std::string& epoch);
     void handle_request(const admin::Request& request, std::shared_ptr<runtime::HttpReply> reply);
     void drop_disconnected();

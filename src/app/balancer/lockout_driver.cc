@@ -206,12 +206,16 @@ void LockoutDriver::sweep_next() {
         std::ranges::min_element(pending_, {}, [](const auto& each) { return each.second.due; });
     if (next->second.due > runtime::now()) return sweep_timer_.arm(next->second.due);
     is_sweeping_ = true;
-    helper_calls_.run([proxy = proxy_, sweep = next->second.sweep] { return proxy.sweep(sweep); },
-                      [this, number = next->first](const Result<SweepResult>& result) {
-                          is_sweeping_ = false;
-                          handle_swept(number, result);
-                          sweep_next();
-                      });
+    sweep(next->second.sweep, [this, number = next->first](const Result<SweepResult>& result) {
+        is_sweeping_ = false;
+        handle_swept(number, result);
+        sweep_next();
+    });
+}
+
+void LockoutDriver::sweep(const ConnectionSweep& sweep,
+                          std::function<void(const Result<SweepResult>&)> done) {
+    helper_calls_.run([proxy = proxy_, sweep] { return proxy.sweep(sweep); }, std::move(done));
 }
 
 void LockoutDriver::handle_swept(std::uint64_t number, const Result<SweepResult>& result) {

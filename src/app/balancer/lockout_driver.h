@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -51,6 +52,8 @@ class LockoutDriver {
     void handle_served(const ProxyDriver& proxy, const service::Registry& registry);
     /// Call this when the guard of a closed site may have changed.
     void handle_registry(const service::Registry& registry);
+    /// Runs one sweep in the background.
+    void sweep(const ConnectionSweep& sweep, std::function<void(const Result<SweepResult>&)> done);
     /// Starts no further sweep. The next process continues them.
     void stop();
 

@@ -33,12 +33,14 @@ bool is_process_running(std::uint32_t process) {
 
 }  // namespace
 
-SlotDriver::SlotDriver(boost::asio::io_context& loop, Ended ended)
+SlotDriver::SlotDriver(boost::asio::io_context& loop, Ended ended, Count count)
     : ended_(std::move(ended)),
       epoch_(runtime::kernel_seed()),
       socket_(loop),
-      timer_(loop, [this](Instant now) {
+      timer_(loop, [this, count = std::move(count)](Instant now) {
           find_exited_workers();
+          for (const std::string& site : queue_.sites_to_check(now))
+              queue_.handle_connections(now, site, count(site));
           queue_.handle_deadline(now);
           run_actions();
       }) {}
@@ -77,6 +79,11 @@ void SlotDriver::handle_request(service::HoldId id, service::SlotRequest request
     }
     queue_.handle_request(runtime::now(), id, std::move(request), waiting_max,
                           worker != workers_.end() && worker->second);
+    run_actions();
+}
+
+void SlotDriver::shorten_longest_queue(std::size_t spared) {
+    queue_.shorten_longest_queue(spared);
     run_actions();
 }
 

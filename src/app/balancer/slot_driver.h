@@ -21,8 +21,10 @@ class SlotDriver {
   public:
     /// `ended` also receives the value for proxy::epoch_header.
     using Ended = std::function<void(const service::SlotDecision&, const std::string& epoch)>;
+    /// Counts the proxy's connections to the backends of a SlotRequest::site.
+    using Count = std::function<std::size_t(const std::string& site)>;
 
-    SlotDriver(boost::asio::io_context& loop, Ended ended);
+    SlotDriver(boost::asio::io_context& loop, Ended ended, Count count);
     /// Removes the socket's file.
     ~SlotDriver();
     SlotDriver(const SlotDriver&) = delete;
@@ -32,6 +34,8 @@ class SlotDriver {
     [[nodiscard]] Result<void> listen(const std::string& path);
     /// See RequestQueue::handle_request().
     void handle_request(service::HoldId id, service::SlotRequest request, std::size_t waiting_max);
+    /// See RequestQueue::shorten_longest_queue().
+    void shorten_longest_queue(std::size_t spared);
     [[nodiscard]] std::size_t waiting() const { return queue_.waiting(); }
 
   private:

@@ -24,14 +24,16 @@ namespace scrimp::app {
 namespace {
 
 constexpr const char* deploy_footer =
-    "The command drains the application, runs your restart command, and waits until the\n"
-    "application is healthy and receives requests again. If you run deploy on several machines\n"
-    "at once, the machines take turns. If one fails, the deployment stops.\n"
+    "The command drains the application, waits for its running requests, runs your restart\n"
+    "command, and waits until the application is healthy and receives requests again. If you\n"
+    "run deploy on several machines at once, the machines take turns. If one fails, the\n"
+    "deployment stops.\n"
     "Example:\n"
     "  scrimplb deploy shop -- systemctl restart shop\n";
 
 constexpr const char* drain_footer =
-    "With --wait, exit status 0 means that you can stop the application.\n"
+    "With --wait, exit status 0 means that you can stop the application. If requests are still\n"
+    "running after the timeout, the command ends the drain and fails.\n"
     "Example:\n"
     "  scrimplb drain shop --wait && systemctl restart shop && scrimplb undrain shop\n";
 
@@ -52,6 +54,7 @@ struct Words {
     std::string timeout{};
     std::vector<std::string> command{};
     bool wait = false;
+    bool force = false;
     bool all_balancers = false;
 };
 
@@ -82,6 +85,11 @@ CLI::Option* add_timeout(CLI::App& command, Words& words) {
         });
 }
 
+CLI::Option* add_force(CLI::App& command, Words& words) {
+    return command.add_flag("--force", words.force,
+                            "Go on if requests are still running after the timeout");
+}
+
 void add_target(CLI::App& command, Words& words) {
     command
         .add_option("--target", words.target,
@@ -94,6 +102,7 @@ int act(const Words& words, const std::string& target, Json body,
     if (!words.application.empty()) body["application"] = words.application;
     if (!words.target.empty()) body["target"] = words.target;
     if (!words.timeout.empty()) body["timeout"] = words.timeout;
+    if (words.force) body["force"] = true;
     return act_and_print(words.admin, target, body, run);
 }
 
@@ -151,6 +160,7 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
         ->required();
     add_target(*deployment, *deploys);
     add_timeout(*deployment, *deploys);
+    add_force(*deployment, *deploys);
     add_where(*deployment, admin_of(deploys));
     deployment->footer(deploy_footer);
     verbs.push_back({deployment, [deploys] { return run_deploy(*deploys); }});
@@ -158,8 +168,10 @@ void add_backend_verbs(CLI::App& cli, Verbs& verbs) {
     const auto drains = std::make_shared<Words>();
     CLI::App* const drain =
         add_command(cli, "drain", "Stop sending new requests to an application", drains);
-    drain->add_flag("--wait", drains->wait, "Wait until no balancer sends new requests");
+    drain->add_flag("--wait", drains->wait, "Wait until the running requests have finished");
     add_target(*drain, *drains);
+    add_timeout(*drain, *drains)->needs("--wait");
+    add_force(*drain, *drains)->needs("--wait");
     drain->footer(drain_footer);
     verbs.push_back(
         {drain, [drains] { return act(*drains, "/v1/drain", {{"wait", drains->wait}}); }});

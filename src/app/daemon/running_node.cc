@@ -135,7 +135,8 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         hold_socket_of(config_));
     balancing_.reports = std::make_unique<BackendReports>(
         *routes(), balancer()->proxy(), *deliveries(), peers_.calls, tunnel_network(config_),
-        balancing_.hold_gate->is_listening());
+        balancing_.hold_gate->is_listening(),
+        std::bind_front(&LockoutDriver::sweep, &balancer()->lockouts()));
     balancing_.certificates = std::make_unique<SiteCertificates>(
         loop_, files_, config_, balancer()->proxy(), balancer()->registry(), budget_,
         ChallengeHooks{

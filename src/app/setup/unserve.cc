@@ -58,9 +58,10 @@ Result<void> forget_container_site(const plan::LocalApplication& local,
 void drain_applications(const std::set<std::string>& names, const NodeClient& node,
                         const CommandOptions& command) {
     for (const std::string& name : names) {
-        const auto drained =
-            node.act("/v1/drain",
-                     {{"application", name}, {"wait", true}, {"timeout", timeout_text(command)}});
+        const auto drained = node.act("/v1/drain", {{"application", name},
+                                                    {"wait", true},
+                                                    {"force", true},
+                                                    {"timeout", timeout_text(command)}});
         command.report(drained ? "drained" : "not drained",
                        drained ? name : drained.error().message);
     }

@@ -27,7 +27,7 @@ TEST(OperatorFile, keeps_what_was_said_across_restarts) {
 }
 
 TEST(OperatorFile, reads_all_that_it_may_be_given) {
-    OperatorSettings all;
+    OperatorSettings all{.drains = {{"", "boot-1"}, {"shop:8080", "boot-2"}}};
     for (std::size_t i = 0; i < maintenance_max; ++i) {
         std::string name = "app-" + std::to_string(i);
         name.resize(63, 'x');  // The longest there is.

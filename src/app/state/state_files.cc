@@ -301,6 +301,16 @@ Result<void> read_weight(const Json& entry, OperatorSettings& words) {
     return {};
 }
 
+Result<void> read_drain(const Json& entry, OperatorSettings& words) {
+    constexpr std::size_t chars_max = 512;  // An instance's name can contain a host name.
+    if (!entry.is_object()) return fail("an entry is not an object");
+    const auto application = read_plain(entry, "application", chars_max);
+    if (!application) return tl::unexpected(application.error());
+    return read_plain(entry, "boot", chars_max).map([&](const std::string& boot) {
+        words.drains.emplace(*application, boot);
+    });
+}
+
 Result<void> read_list(const Json& object, const std::string& key, std::size_t most,
                        Result<void> (*read)(const Json&, OperatorSettings&),
                        OperatorSettings& words, std::size_t* unreadable) {
@@ -342,6 +352,9 @@ std::string render_words(const OperatorSettings& words) {
     for (const auto& [application, weight] : words.weights) {
         all["weights"].push_back({{"application", application}, {"weight", weight}});
     }
+    for (const auto& [application, boot] : words.drains) {
+        all["drains"].push_back({{"application", application}, {"boot", boot}});
+    }
     return indented_json_text(all);
 }
 
@@ -355,6 +368,9 @@ Result<OperatorSettings> parse_words(std::string_view text, std::size_t* unreada
     Result<void> taken =
         read_list(*json, "maintenance", maintenance_max, read_maintenance, words, unreadable);
     if (taken) taken = read_list(*json, "weights", weights_max, read_weight, words, unreadable);
+    // An application and each of its instances can have an entry.
+    if (taken)
+        taken = read_list(*json, "drains", 2 * maintenance_max, read_drain, words, unreadable);
     if (!taken) return tl::unexpected(taken.error());
     return words;
 }

@@ -126,12 +126,13 @@ class SnapshotFile {
 };
 
 // Keeps an operator's manual settings in the state directory, so that they survive a restart. On a
-// backend these are maintenance and weights; an entry without `application` is for the whole node.
+// backend these are maintenance, drains and weights; an entry without `application` is for the
+// whole node.
 // On a balancer they are the upstreams that it keeps out of service; an entry without `application`
 // is for all applications of the member.
 //
 //   {"version":1,"maintenance":[{"application":"shop","reason":"new disk"},{"reason":"reboot"}],
-//    "weights":[{"application":"blog","weight":30}]}
+//    "weights":[{"application":"blog","weight":30}],"drains":[{"application":"blog","boot":"…"}]}
 //   {"version":1,"maintenance":[{"node":"b1","application":"shop","reason":"new disk"}]}
 //
 // The file is NODE.maintenance.json, although it has the weights too.
@@ -140,6 +141,9 @@ class SnapshotFile {
 using Maintenance = std::map<std::string, std::string>;
 /// Application → weight, 1 to service::announced_weight_max.
 using Weights = std::map<std::string, std::uint8_t>;
+
+/// Application or instance → the boot in which it was drained; the empty name stands for all.
+using Drains = std::map<std::string, std::string>;
 
 /// One entry for each application, and one for the node. Longer lists are neither saved nor loaded;
 /// entries of applications that are no longer configured count too. Ample for the members of a
@@ -151,6 +155,7 @@ struct OperatorSettings {
     Maintenance maintenance{};
     Weights weights{};
     service::MaintenanceList upstream_maintenance{};
+    Drains drains{};
     friend bool operator==(const OperatorSettings&, const OperatorSettings&) = default;
 };
 

@@ -409,6 +409,19 @@ class CaddyRenderer {
         return match;
     }
 
+    [[nodiscard]] bool shares_limit(const CaddyRoute& entry) const {
+        const service::Application& application = entry.rule->route->application;
+        if (!application.options->concurrency_limit) return false;
+        const auto is_same = [&](const CaddyRoute& other) {
+            return !other.rule->is_closed() &&
+                   other.rule->route->application.name == application.name;
+        };
+        std::ptrdiff_t places = 0;
+        for (const auto& [port, entries] : routes_by_port_)
+            places += std::ranges::count_if(entries, is_same);
+        return places > 1;
+    }
+
     void route(const CaddyRoute& entry) {
         if (entry.rule->is_closed())
             return unserved(matcher(entry, true), false, entry.rule->options().error_page);
@@ -426,7 +439,8 @@ class CaddyRenderer {
                               .login = login ? &*login : nullptr,
                               .plain = is_plain(target.application, options_.http_port),
                               .has_hsts_for_all = plain_domains_.empty(),
-                              .folder = folder_rules(index_, *entry.rule)},
+                              .folder = folder_rules(index_, *entry.rule),
+                              .shares_limit = shares_limit(entry)},
                              options_);
         json_.end_list();
         json_.field("terminal", true);

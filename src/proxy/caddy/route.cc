@@ -42,6 +42,9 @@ constexpr std::array<std::string_view, 6> headers_of_caddy = {
 /// Caddy 2.7, the first whose WebSockets can outlive the configuration that they began in.
 constexpr std::uint32_t caddy_keeping_streams = 2'007'000;
 
+/// How long a request waits for a place in a full queue, or for a backend that is down.
+constexpr std::chrono::seconds caddy_full_queue_wait{10};
+
 std::string caddy_duration(Duration duration) {
     using std::chrono::milliseconds;
     return fmt::format("\"{}ms\"", std::chrono::ceil<milliseconds>(duration).count());
@@ -151,7 +154,8 @@ class RouteWriter {
           path_(place.path),
           prefix_(stripped_prefix(options_, place.path)),
           plain_(place.plain),
-          has_hsts_for_all_(place.has_hsts_for_all) {}
+          has_hsts_for_all_(place.has_hsts_for_all),
+          has_queue_(!place.shares_limit && !is_grpc(route_.application.protocol)) {}
 
     void write() {
         if (!options_.error_page.empty()) {
@@ -321,8 +325,9 @@ class RouteWriter {
             return json_.raw_field("retry_match", R"([{"not": [{}]}])");
         }
         if (options_.concurrency_limit) {
-            // Caddy has no queue, so a request that has found no free backend keeps looking.
-            json_.raw_field("try_duration", caddy_duration(service::queue_timeout));
+            // A request that has found no free backend keeps looking, even if its client has left.
+            json_.raw_field("try_duration", caddy_duration(has_queue_ ? caddy_full_queue_wait
+                                                                      : default_transfer_timeout));
             json_.field("try_interval", "10ms");
             return json_.raw_field("retry_match",
                                    fmt::format(R"([{{"not": [{{{}}}]}}, {{{}}}])",
@@ -374,9 +379,12 @@ class RouteWriter {
     }
 
     void upstreams() {
-        const std::string limit = options_.concurrency_limit
-                                      ? fmt::format(R"(, "max_requests": {})", backend_limit())
-                                      : "";
+        const std::size_t queue =
+            has_queue_ ? service::queued_requests_max / route_.upstreams.size() : 0;
+        const std::string limit =
+            options_.concurrency_limit
+                ? fmt::format(R"(, "max_requests": {})", backend_limit() + queue)
+                : "";
         if (const std::string& socket = options_.application_socket; !socket.empty()) {
             return json_.raw_field("upstreams",
                                    fmt::format(R"([{{"dial": "unix/{}"{}}}])", socket, limit));
@@ -496,7 +504,8 @@ class RouteWriter {
                 ? R"({"enabled": false})"
                 : fmt::format(R"({{"idle_timeout": "{}s", "max_idle_conns_per_host": 64}})",
                               backend_idle_timeout.count()));
-        // Two requests that look for a free backend at the same moment can both find it.
+        // Further requests wait for a connection in order. Without a queue, this is still needed,
+        // because two requests that look for a free backend at the same moment can both find it.
         if (options_.concurrency_limit) json_.field("max_conns_per_host", backend_limit());
         json_.field("compression", false);  // Answers are forwarded unchanged.
         const bool grpc = is_grpc(route_.application.protocol);
@@ -516,6 +525,9 @@ class RouteWriter {
     std::string_view prefix_;  ///< What is removed from requests.
     bool plain_;
     bool has_hsts_for_all_;
+    /// Requests above `concurrency-limit` can wait for a connection of this handler's pool. That
+    /// would not limit those of other handlers, or gRPC calls, which share a connection.
+    bool has_queue_;
 };
 
 /// `headers`: further ones, each followed by a comma.

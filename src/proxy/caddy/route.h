@@ -51,6 +51,7 @@ struct CaddyPlace {
     bool plain;                   ///< The application's port has no TLS.
     bool has_hsts_for_all;
     FolderRules folder{};
+    bool shares_limit = false;  ///< Other places count towards its `concurrency-limit`.
 };
 
 /// Writes to an open list of handlers.

@@ -37,8 +37,13 @@ inline constexpr std::chrono::seconds hold_response_timeout =
 // With nginx, a site with `concurrency-limit` sends that GET for every request, and names a slot in
 // slot_header: "WORKER/ID/SITE:LIMIT". When the request has ended, nginx sends the slot and its
 // $limit_conn_status as a syslog line to slot_socket_of().
+//
+// The first GET has slot_first_header and a short timeout, so that a hung daemon does not close the
+// site. If the site is full, it receives slot_busy_status at once, and a second GET waits.
 
 inline constexpr std::string_view slot_header = "scrimp-slot";
+inline constexpr std::string_view slot_first_header = "scrimp-first";
+inline constexpr int slot_busy_status = 429;
 /// The daemon's response selects nginx's counters with this header.
 inline constexpr std::string_view epoch_header = "epoch";
 /// After this status, as without a response, nginx's own count decides.

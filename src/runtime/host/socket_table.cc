@@ -315,7 +315,9 @@ Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to) {
                        .bytes_received = info.bytes_received,
                        .since_sent = milliseconds(info.last_data_sent),
                        .since_received = milliseconds(info.last_data_recv),
-                       .since_acknowledged = milliseconds(info.last_ack_recv)});
+                       .since_acknowledged = milliseconds(info.last_ack_recv),
+                       .segments_sent = info.data_segs_out,
+                       .has_server_closed = message->idiag_state == TCP_CLOSE_WAIT});
         if (message->idiag_timer == 0 || message->idiag_timer == keepalive_timer)
             all.back().has_keepalive = message->idiag_timer == keepalive_timer;
     };
@@ -330,6 +332,28 @@ Result<std::vector<OutgoingConnection>> list_unix_connections(const std::string&
         }
         return all;
     });
+}
+
+Result<std::vector<OutgoingConnection>> list_connections_to(const std::string& address) {
+    if (address.starts_with('/')) return list_unix_connections(address);
+    const auto endpoint = parse_endpoint(address);
+    if (!endpoint) return fail("the target must be an IP address with a port, or a path");
+    return list_connections(*endpoint);
+}
+
+Result<std::set<std::uint16_t>> connected_ports() {
+    std::set<std::uint16_t> ports;
+    const auto take = [&ports](nlmsghdr* header) {
+        ports.insert(ntohs(static_cast<const inet_diag_msg*>(NLMSG_DATA(header))->id.idiag_dport));
+    };
+    for (const int family : {AF_INET, AF_INET6}) {
+        Request request = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
+        request.body.sdiag_family = static_cast<std::uint8_t>(family);
+        request.body.idiag_states = waiting_states;
+        const Result<void> listed = for_each_socket(Socket(), request, take);
+        if (!listed) return tl::unexpected(listed.error());
+    }
+    return ports;
 }
 
 bool has_unix_listener(const std::string& path) {

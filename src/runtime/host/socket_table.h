@@ -53,12 +53,19 @@ struct OutgoingConnection {
     Duration since_sent{};
     Duration since_received{};
     Duration since_acknowledged{};
+    std::uint32_t segments_sent = 0;  ///< Only those with data.
+    bool has_server_closed = false;
 };
 /// Returns the connections to `to` that a process still holds, including half-closed ones.
 [[nodiscard]] Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to);
 /// Returns the connections to the Unix socket at `path` that the server has accepted.
 [[nodiscard]] Result<std::vector<OutgoingConnection>> list_unix_connections(
     const std::string& path);
+/// Calls one of those two. `address` is an IP address with a port, or an absolute path.
+[[nodiscard]] Result<std::vector<OutgoingConnection>> list_connections_to(
+    const std::string& address);
+/// Returns the remote ports of all TCP connections, with one walk through the kernel's table.
+[[nodiscard]] Result<std::set<std::uint16_t>> connected_ports();
 
 /// Whether a process is known to listen on the Unix socket at `path`. One in another network
 /// namespace is found only if this process may connect to it.

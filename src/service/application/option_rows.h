@@ -307,7 +307,7 @@ inline constexpr std::tuple option_rows = {
               Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
               Shown::All,
               "limit the [concurrent requests](requests.md#concurrent-requests) from each "
-              "balancer; further requests wait for up to ten seconds"},
+              "balancer; further requests wait for their turn"},
     OptionRow{option_key::backend_keepalive, &Options::backend_keepalive, codec::flag,
               option_role::tuning, Since{7},
               Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Shared),

@@ -17,9 +17,10 @@ constexpr Duration undrain_latency = std::chrono::seconds{2};
 /// on.
 constexpr Duration requests_quiet = std::chrono::seconds{1};
 
-/// While new requests are held, those under way get this fraction of the timeout. Otherwise one
-/// long download would use up the time that the held requests can wait.
-constexpr int held_requests_divisor = 3;
+/// While new requests are held, ApplicationReport::undecided gets this fraction of the timeout.
+constexpr int held_undecided_divisor = 3;
+/// The wait for running requests ends so early that the held ones can still be released.
+constexpr Duration held_requests_longest = hold_longest - std::chrono::seconds{30};
 
 template <class Visit>
 void for_each_report(const Deployment::Round& round, Visit visit) {
@@ -50,6 +51,28 @@ std::string not_restarted(const Deployment::Round& round) {
            ": each machine needs its own deploy";
 }
 
+/// The sum of all balancers' reports about a drained backend.
+struct RequestTally {
+    std::size_t running = 0;
+    std::size_t undecided = 0;
+    std::size_t long_lived = 0;
+    std::set<std::string> unserved{};  ///< Applications without another backend.
+    bool can_hold = false;             ///< A deployment holds the requests of one of them.
+};
+
+RequestTally tally_requests(const Deployment::Round& round) {
+    RequestTally tally;
+    for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
+        if (each.others_serving == 0) tally.unserved.insert(each.name);
+        tally.can_hold = tally.can_hold || (each.can_hold && each.others_serving == 0);
+        tally.running +=
+            each.connections - std::min(each.long_lived + each.undecided, each.connections);
+        tally.undecided += each.undecided;
+        tally.long_lived += each.long_lived;
+    });
+    return tally;
+}
+
 /// Returns the cause without its full stop, because wait() continues the sentence.
 std::string awaited_text(const Delivery& delivery) {
     const std::string& cause = delivery.problem.cause;
@@ -58,10 +81,12 @@ std::string awaited_text(const Delivery& delivery) {
 
 }  // namespace
 
-Deployment::Deployment(Instant now, Goal goal, std::string application, Duration timeout)
+Deployment::Deployment(Instant now, Goal goal, std::string application, Duration timeout,
+                       OnTimeout on_timeout)
     : goal_(goal),
       subject_(application.empty() ? "every application" : std::move(application)),
       timeout_(timeout),
+      on_timeout_(on_timeout),
       ask_at_(now) {
     begin(now, goal == Goal::Deploy  ? Step::Turn
                : goal == Goal::Drain ? Step::Sibling
@@ -75,10 +100,10 @@ void Deployment::begin(Instant now, Step step) {
     if (ask_at_ != never) ask_at_ = now;
     if (step == Step::Drain) {
         if (goal_ == Goal::Deploy) report("draining " + subject_);
-        actions_.add(goal_ == Goal::Deploy ? BeginDrain{timeout_} : BeginDrain{});
+        actions_.add(BeginDrain{});
     } else if (step == Step::Command) {
         report("running the command");
-        actions_.add(RunOperatorCommand{});
+        actions_.add(RunOperatorCommand{timeout_});
     }
 }
 
@@ -267,34 +292,69 @@ void Deployment::handle_drained(Instant now, bool is_safe, const std::string& se
     if (ask_at_ != never) ask_at_ = now;
 }
 
+/// Says why the round may lack some running requests; empty if it has them all.
+std::string Deployment::missing_count(const Round& round) {
+    std::set<std::string> gone = counted_by_;
+    std::string cause;
+    for (const Answer& answer : round.answers) {
+        counted_by_.insert(answer.balancer);
+        gone.erase(answer.balancer);
+        if (!answer.can_report || (answer.report && !answer.report->has_counts)) {
+            cause = answer.balancer + " runs an earlier version";
+        } else if (!answer.report) {
+            cause = silence_of(answer);
+        } else if (!answer.report->count_error.empty()) {
+            cause = "on " + answer.balancer + ", " + answer.report->count_error;
+        }
+    }
+    // The proxy of a balancer continues to run without its node.
+    if (!gone.empty()) cause = *gone.begin() + " is offline";
+    return cause.empty() ? "" : "running requests cannot be counted (" + cause + ")";
+}
+
+void Deployment::fail_on_requests(const std::string& awaited, Duration waited) {
+    const bool is_deployment = goal_ == Goal::Deploy;
+    const bool ends_drain = is_deployment || on_timeout_ == OnTimeout::EndDrain;
+    if (ends_drain && !is_deployment) actions_.add(EndDrain{});
+    time_out(awaited, waited,
+             std::string(is_deployment ? "; nothing was run" : "; it is not safe to stop") +
+                 (ends_drain ? ", and the drain has ended" : ", and the drain continues") +
+                 ". Use a longer --timeout, or --force to go on anyway");
+}
+
 void Deployment::await_requests(Instant now, const Round& round) {
-    std::size_t connections = 0;
-    std::size_t long_lived = 0;
-    std::set<std::string> unserved;
-    bool is_held = false;
-    for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
-        if (each.others_serving == 0) unserved.insert(each.name);
-        is_held = is_held || (each.can_hold && each.others_serving == 0);
-        connections += each.connections - std::min(each.long_lived, each.connections);
-        long_lived += each.long_lived;
-    });
-    if (goal_ == Goal::Drain) {
-        if (unserved.empty()) return end(true, drained_);
-        return end(true, drained_ + "; warning: no other backend of " + shortened_list(unserved) +
-                             " is healthy, so visitors get an error (503)");
+    const RequestTally tally = tally_requests(round);
+    const bool is_held = goal_ == Goal::Deploy && tally.can_hold;
+    const Duration longest = is_held ? std::min(timeout_, held_requests_longest) : timeout_;
+    const Duration undecided_longest = is_held ? longest / held_undecided_divisor : longest;
+    const std::string undecided = counted(tally.undecided, "connection") + " that may be streaming";
+    std::string awaited = missing_count(round);
+    if (tally.running > 0) awaited = counted(tally.running, "request") + " under way";
+
+    if (awaited.empty() ? tally.undecided > 0 && now - began_ < undecided_longest
+                        : now - began_ < longest) {
+        busy_at_ = now;
+        return report("waiting: " + (awaited.empty() ? undecided : awaited));
     }
-    const std::string open = counted(connections, "request") + " under way";
-    if (connections > 0) busy_at_ = now;
-    const Duration longest =
-        is_held ? std::min<Duration>(timeout_, hold_longest) / held_requests_divisor : timeout_;
-    if (now - began_ < longest && now - busy_at_ < requests_quiet) {
-        return connections > 0 ? report("waiting: " + open) : void();
+    if (awaited.empty() && now - busy_at_ < requests_quiet) return;
+    if (!awaited.empty() && on_timeout_ != OnTimeout::GoOn)
+        return fail_on_requests(awaited, longest);
+
+    const std::string forced = "going on after " + rough_text(longest) + ": " + awaited;
+    if (tally.undecided > 0) report("warning: no longer waiting for " + undecided);
+    if (tally.long_lived > 0)
+        report(long_lived_text(tally.long_lived) + ", which the restart will close");
+    if (goal_ == Goal::Deploy) {
+        if (!awaited.empty()) report("warning: " + forced);
+        return begin(now, Step::Command);
     }
-    if (connections > 0) {
-        report("warning: going on after " + rough_text(longest) + " with " + open);
+    std::string sentence =
+        awaited.empty() ? drained_ : subject_ + " is drained; warning: " + forced;
+    if (!tally.unserved.empty()) {
+        sentence += "; warning: no other backend of " + shortened_list(tally.unserved) +
+                    " is healthy, so visitors get an error (503)";
     }
-    if (long_lived > 0) report(long_lived_text(long_lived) + ", which the restart will close");
-    begin(now, Step::Command);
+    end(true, std::move(sentence));
 }
 
 void Deployment::handle_command(Instant now, const std::string& failure) {

@@ -1,8 +1,8 @@
 // The steps of `scrimplb deploy`, `drain --wait` and `undrain --wait` on a backend, as a Machine:
 //
-//   deploy    turn ───► drain ─► requests under way ─► command ─► health check ─► traffic
-//   drain     sibling ─► drain ─► what visitors get
-//   undrain                                                       health check ─► traffic
+//   deploy    turn ───► drain ─► running requests ─► command ─► health check ─► traffic
+//   drain     sibling ─► drain ─► running requests
+//   undrain                                                     health check ─► traffic
 //
 // It asks all balancers in rounds (rotation_report.h). A deployment asks them for the turn in the
 // order of their names, each after the one before has granted it, so two cannot block each other.
@@ -32,12 +32,11 @@ struct AskBalancers {
     TurnWish wish = TurnWish::None;
 };
 /// Backend::drain(), then handle_drained().
-struct BeginDrain {
-    /// Set for a deployment: how long a request may wait for the application.
-    std::optional<Duration> hold{};
-};
+struct BeginDrain {};
 /// Run the operator's command, then call handle_command().
-struct RunOperatorCommand {};
+struct RunOperatorCommand {
+    Duration hold{};  ///< How long held requests may wait from now on.
+};
 /// Backend::resume().
 struct EndDrain {};
 struct DeploymentProgress {
@@ -70,8 +69,12 @@ class Deployment {
         bool has_moved = false;  ///< The application has none of the addresses that it had before.
     };
 
+    /// What follows if requests are still running after the timeout, or cannot be counted.
+    enum class OnTimeout : std::uint8_t { EndDrain, KeepDrain, GoOn };
+
     /// `application` empty: all. `timeout` limits each step but the command.
-    Deployment(Instant now, Goal goal, std::string application, Duration timeout);
+    Deployment(Instant now, Goal goal, std::string application, Duration timeout,
+               OnTimeout on_timeout = OnTimeout::EndDrain);
 
     void handle_round(Instant now, const Round& round);
     void handle_drained(Instant now, bool is_safe, const std::string& sentence);
@@ -108,18 +111,22 @@ class Deployment {
     void report_last_backend(const Round& round);
     void await_sibling(Instant now, const Round& round);
     void await_requests(Instant now, const Round& round);
+    [[nodiscard]] std::string missing_count(const Round& round);
+    void fail_on_requests(const std::string& awaited, Duration waited);
     void await_socket(Instant now, const Round& round);
     void await_traffic(Instant now, const Round& round);
 
     Goal goal_;
     std::string subject_;
     Duration timeout_;
+    OnTimeout on_timeout_;
     Step step_ = Step::Turn;
     Instant began_{};    ///< The step, or the wait for one holder of the turn.
     Instant busy_at_{};  ///< When requests were last under way.
     Instant ask_at_;
-    std::size_t granted_ = 0;  ///< By the first balancers, in the latest round.
-    bool is_held_ = false;     ///< A balancer makes new requests wait.
+    std::size_t granted_ = 0;           ///< By the first balancers, in the latest round.
+    bool is_held_ = false;              ///< A balancer makes new requests wait.
+    std::set<std::string> counted_by_;  ///< The balancers that were asked for running requests.
     std::string holder_;
     std::string awaited_;  ///< Set by time_out().
     std::string code_;

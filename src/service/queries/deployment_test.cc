@@ -18,6 +18,7 @@ namespace scrimp::service {
 namespace {
 
 using namespace std::chrono_literals;
+using OnTimeout = Deployment::OnTimeout;
 
 struct Deploying {
     Deployment deployment;
@@ -29,8 +30,10 @@ struct Deploying {
 
 class Fleet : public testing::Test {
   protected:
-    void begin(std::size_t count, Deployment::Goal goal = Deployment::Goal::Deploy) {
-        for (std::size_t i = 0; i < count; ++i) machines.push_back({{now, goal, "shop", 30s}});
+    void begin(std::size_t count, Deployment::Goal goal = Deployment::Goal::Deploy,
+               OnTimeout on_timeout = OnTimeout::EndDrain) {
+        for (std::size_t i = 0; i < count; ++i)
+            machines.push_back({{now, goal, "shop", 30s, on_timeout}});
     }
     [[nodiscard]] bool serves(const Deploying& machine) const {
         return !machine.is_drained && machine.healthy_at <= now;
@@ -57,6 +60,11 @@ class Fleet : public testing::Test {
     bool can_hold = false;
     std::string closed_socket;
     std::size_t connections = 0;
+    std::size_t undecided = 0;
+    std::size_t long_lived = 0;
+    bool has_counts = true;
+    std::string count_error;
+    bool second_has_left = false;
     Delivery delivery;
     Instant now = Instant{} + 1h;
 
@@ -67,18 +75,20 @@ class Fleet : public testing::Test {
                                serving() - (is_serving ? 1 : 0)};
         shop.can_hold = can_hold;
         shop.connections = connections;
+        shop.undecided = undecided;
+        shop.long_lived = long_lived;
         Deployment::Round round{.unhealthy = is_serving ? "" : "shop is not healthy",
                                 .delivery = delivery,
                                 .closed_socket = closed_socket};
-        for (std::size_t i = 0; i < turns_.size(); ++i) {
+        for (std::size_t i = 0; i < (second_has_left ? 1 : turns_.size()); ++i) {
             const RotationRequest request = *read_struct<RotationRequest>(struct_json(
                 RotationRequest{"shop", i < asked.taken ? TurnWish::Take : asked.wish, 1}));
             const Turn turn = turns_[i].answer(now, "b" + std::to_string(at), request,
                                                !shop.is_last() || shop.others == 0);
             round.answers.push_back({"lb" + std::to_string(i)});
             if (i == 1 && second_is_silent) continue;
-            round.answers.back().report =
-                read_struct<RotationReport>(struct_json(RotationReport{{shop}, turn}));
+            round.answers.back().report = read_struct<RotationReport>(
+                struct_json(RotationReport{{shop}, turn, has_counts, count_error}));
         }
         machines[at].deployment.handle_round(now, round);
     }
@@ -140,22 +150,92 @@ TEST_F(Fleet, a_stuck_balancer_ends_a_deployment_before_its_command) {
     EXPECT_FALSE(machines[0].has_run || machines[0].is_drained);
 }
 
-TEST_F(Fleet, an_open_connection_does_not_use_up_the_time_of_held_requests) {
+TEST_F(Fleet, a_running_request_gets_the_whole_timeout_while_visitors_are_held) {
     can_hold = true;
     connections = 1;
     begin(1);
-    run(9s);
+    run(28s);
+    EXPECT_FALSE(machines[0].has_run);
+    connections = 0;
+    run(2s);
+    EXPECT_TRUE(machines[0].has_run);
+}
+
+TEST_F(Fleet, a_request_that_outlasts_the_timeout_ends_the_drain_and_runs_nothing) {
+    connections = 1;
+    begin(1);
+    run(35s);
+    ASSERT_TRUE(machines[0].end);
+    EXPECT_FALSE(machines[0].end->is_success || machines[0].has_run || machines[0].is_drained);
+    EXPECT_EQ(machines[0].end->awaited, "2 requests under way");
+}
+
+TEST_F(Fleet, force_goes_on_after_the_timeout) {
+    connections = 1;
+    begin(1, Deployment::Goal::Deploy, OnTimeout::GoOn);
+    run(29s);
     EXPECT_FALSE(machines[0].has_run);
     run(3s);
     EXPECT_TRUE(machines[0].has_run);
 }
 
-TEST_F(Fleet, an_open_connection_gets_the_whole_timeout_while_another_backend_serves) {
-    can_hold = true;
+TEST_F(Fleet, a_drain_that_times_out_is_ended_unless_it_is_older_or_forced) {
     connections = 1;
-    begin(2);
+    for (const OnTimeout each : {OnTimeout::EndDrain, OnTimeout::KeepDrain, OnTimeout::GoOn}) {
+        machines.clear();
+        begin(1, Deployment::Goal::Drain, each);
+        run(29s);
+        EXPECT_FALSE(machines[0].end);
+        run(5s);
+        ASSERT_TRUE(machines[0].end);
+        EXPECT_EQ(machines[0].end->is_success, each == OnTimeout::GoOn);
+        EXPECT_EQ(machines[0].is_drained, each != OnTimeout::EndDrain);
+        EXPECT_FALSE(machines[0].end->sentence.starts_with("safe to stop"));
+    }
+}
+
+TEST_F(Fleet, a_drain_is_not_safe_without_the_count_of_every_balancer) {
+    const auto awaited = [this](const auto& change) {
+        machines.clear();
+        connections = 1;
+        begin(1, Deployment::Goal::Drain);
+        run(5s);
+        connections = 0;
+        change();
+        run(30s);
+        return machines[0].end.value().awaited;
+    };
+    const std::string unknown = "running requests cannot be counted ";
+    EXPECT_EQ(awaited([&] { count_error = "no netlink"; }), unknown + "(on lb1, no netlink)");
+    EXPECT_EQ(awaited([&] { has_counts = false; }), unknown + "(lb1 runs an earlier version)");
+    EXPECT_EQ(awaited([&] { second_is_silent = true; }), unknown + "(lb1 does not answer)");
+    EXPECT_EQ(awaited([&] { second_has_left = true; }), unknown + "(lb1 is offline)");
+}
+
+TEST_F(Fleet, streams_do_not_delay_a_deployment) {
+    connections = long_lived = 1;
+    begin(1);
+    run(3s);
+    EXPECT_TRUE(machines[0].has_run);
+}
+
+TEST_F(Fleet, a_connection_that_may_be_a_stream_holds_visitors_for_a_third_of_the_timeout) {
+    can_hold = true;
+    connections = undecided = 1;
+    begin(1);
+    run(9s);
+    EXPECT_FALSE(machines[0].has_run);
+    run(4s);
+    EXPECT_TRUE(machines[0].has_run);
+}
+
+TEST_F(Fleet, a_connection_that_may_be_a_stream_delays_a_drain_but_does_not_fail_it) {
+    connections = undecided = 1;
+    begin(1, Deployment::Goal::Drain);
     run(29s);
-    EXPECT_EQ(std::ranges::count_if(machines, &Deploying::has_run), 0);
+    EXPECT_FALSE(machines[0].end);
+    run(5s);
+    EXPECT_TRUE(machines[0].end && machines[0].end->is_success);
 }
 
 TEST_F(Fleet, the_drain_lasts_until_the_socket_listens_or_the_timeout) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "service/application/local.h"
+#include "service/routing/guards.h"
 #include "service/routing/policy.h"
 
 namespace scrimp::service {
@@ -58,22 +60,38 @@ ApplicationReport report_others(Instant now, std::span<const UpstreamStatus> poo
     return report;
 }
 
+/// Returns an empty string if the proxy opens no connections for the application.
+std::string connected_address(const Application& application, const Endpoint& endpoint) {
+    if (application.protocol == Protocol::Udp || !application.options->folder.empty()) return "";
+    return target_address(application, endpoint);
+}
+
+void mark_shared_targets(std::vector<ApplicationReport>& reports, std::span<const Route> served) {
+    std::map<std::string, DrainedTarget*> targets;
+    for (ApplicationReport& report : reports) {
+        for (DrainedTarget& each : report.targets) targets.emplace(each.address, &each);
+    }
+    if (targets.empty()) return;
+    for (const Route& route : served) {
+        if (route.is_held) continue;
+        for (const Upstream& each : route.upstreams) {
+            const auto found = targets.find(connected_address(route.application, each.endpoint));
+            if (found != targets.end()) found->second->is_shared = true;
+        }
+    }
+}
+
 }  // namespace
 
 std::vector<ApplicationReport> report_applications(
     Instant now, std::span<const UpstreamStatus> statuses, std::span<const Route> served,
     const std::string& member, const std::string& application, const std::string& instance) {
     std::map<Name, ApplicationReport> reports;
-    std::set<Endpoint> in_use;
-    std::set<std::string> sockets_in_use;
+    std::set<std::string> addresses{""};  // Each is listed once, and the empty one never.
     for (const UpstreamStatus& own : statuses) {
         if (own.member_name != member) continue;
         const Name& name = own.application->name;
         const bool gets_traffic = is_routed(served, own);
-        if (gets_traffic) {
-            in_use.insert(own.endpoint);
-            sockets_in_use.insert(own.application->options->application_socket);
-        }
         if (!application.empty() && !equal_but_for_case(name.text(), application)) continue;
         if (!is_asked_about(own, member, instance)) continue;
         // Without a route, backends of one name may differ in their domains.
@@ -87,29 +105,26 @@ std::vector<ApplicationReport> report_applications(
         const bool is_healthy = own.condition.state == Availability::Healthy;
         ApplicationReport worst = others.others_serving < report.others_serving ? others : report;
         worst.name = name.text();
-        worst.is_http = has_requests(*own.application);
         worst.gets_traffic = report.gets_traffic || gets_traffic;
         worst.is_healthy = report.is_healthy || is_healthy;
         worst.is_reserve = report.is_reserve || own.is_reserve;
         worst.can_hold = (is_new || report.can_hold) && can_hold_requests(*own.application);
-        worst.unrouted_socket = report.unrouted_socket;
-        if (!gets_traffic && worst.unrouted_socket.empty())
-            worst.unrouted_socket = own.application->options->application_socket;
-        worst.unrouted = std::move(report.unrouted);
-        if (std::ranges::count(worst.unrouted, own.endpoint) == 0) {
-            worst.unrouted.push_back(own.endpoint);
+        worst.targets = std::move(report.targets);
+        const std::string address = connected_address(*own.application, own.endpoint);
+        if (!gets_traffic && addresses.insert(address).second) {
+            worst.targets.push_back({address, target_traffic(*own.application),
+                                     passes_tls(*own.application),
+                                     own.shown().options->concurrency_limit.has_value()});
         }
         report = std::move(worst);
     }
     std::vector<ApplicationReport> all;
     for (auto& [name, report] : reports) {
-        // Connections to a port that another application shares say nothing about this one.
-        std::erase_if(report.unrouted, [&](const Endpoint& each) { return in_use.contains(each); });
-        if (sockets_in_use.contains(report.unrouted_socket)) report.unrouted_socket.clear();
         // Only a deployment needs them, and a thousand lists would not fit into an answer.
         if (application.empty()) report.other_machines.clear();
         all.push_back(std::move(report));
     }
+    mark_shared_targets(all, served);
     return all;
 }
 
@@ -135,6 +150,7 @@ static void visit_fields(StructFields& json, ApplicationReport& report) {
     json.required("starting", report.starting);
     json.required("connections", report.connections);
     json.unless_empty("long-lived", report.long_lived);
+    json.unless_empty("undecided", report.undecided);
     json.unless_empty("reserve", report.is_reserve);
     json.unless_empty("can-hold", report.can_hold);
     json.unless_empty("other-machines", report.other_machines, {.entries = reported_machines_max});
@@ -145,6 +161,8 @@ void visit_fields(StructFields& json, RotationReport& report) {
     json.required("holder", report.turn.holder);
     json.required("stopped-by", report.turn.stopped_by);
     json.unless_empty("applications", report.applications);
+    json.unless_empty("has-counts", report.has_counts);
+    json.unless_empty("count-error", report.count_error, {FieldLimits::Text::Escaped});
 }
 
 RotationReport Turns::report(Instant now, const RotationFacts& facts, const std::string& member,
@@ -155,9 +173,6 @@ RotationReport Turns::report(Instant now, const RotationFacts& facts, const std:
     for (ApplicationReport& each : made.applications) {
         if (facts.is_proxy_silent) each.gets_traffic = false;
         each.can_hold = each.can_hold && facts.holds_requests && is_deployment;
-        if (is_deployment) continue;
-        each.unrouted.clear();
-        each.unrouted_socket.clear();
     }
     if (!is_deployment) return made;
     const ApplicationReport& application = made.applications.front();

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/endpoint.h"
 #include "base/time.h"
+#include "service/routing/lockouts.h"
 #include "service/routing/upstream_history.h"
 #include "text/struct_fields.h"
 
@@ -39,6 +39,15 @@ struct RotationRequest {
 
 inline constexpr std::size_t reported_machines_max = 20;
 
+/// An address of an application to which the proxy sends no new requests.
+struct DrainedTarget {
+    std::string address{};  ///< An IP address with a port, or the path of a Unix socket.
+    TargetTraffic traffic{};
+    bool passes_tls = false;
+    bool has_queue = false;  ///< Requests that wait behind `concurrency-limit` still arrive.
+    bool is_shared = false;  ///< Another site still uses the address.
+};
+
 /// One application of the backend that asks, in the configuration that the proxy serves. With
 /// several routes, the one with the fewest other backends counts.
 struct ApplicationReport {
@@ -48,17 +57,18 @@ struct ApplicationReport {
     std::size_t others = 0;
     std::size_t others_serving = 0;
     bool others_drain = false;
-    std::string starting{};            ///< Another backend that may be healthy soon.
-    std::size_t connections = 0;       ///< From the balancer, once it sends no new requests.
-    std::vector<Endpoint> unrouted{};  ///< Where these connections go; not part of the message.
+    std::string starting{};                  ///< Another backend that may be healthy soon.
+    std::size_t connections = 0;             ///< From the balancer, once it sends no new requests.
+    std::vector<DrainedTarget> targets{};    ///< Where they go; not part of the message.
     std::set<std::string> other_machines{};  ///< Up to reported_machines_max of them.
     /// It is a standby while the primaries serve, or the reverse, so it is not meant to get
     /// traffic.
     bool is_reserve = false;
-    bool can_hold = false;          ///< Its requests wait during a deployment of the last backend.
-    std::string unrouted_socket{};  ///< Like `unrouted`, for an application at a Unix socket.
-    std::size_t long_lived = 0;     ///< Those of `connections` that will not end by themselves.
-    bool is_http = false;  ///< Not sent. A silent TCP connection may be a running transaction.
+    bool can_hold = false;       ///< Its requests wait during a deployment of the last backend.
+    std::size_t long_lived = 0;  ///< Those of `connections` that will not end by themselves.
+    /// Those that may be either a request or a stream, such as a slow response that has begun, a
+    /// gRPC call or a TCP connection.
+    std::size_t undecided = 0;
 
     /// Whether visitors lose the application if this backend drains.
     [[nodiscard]] bool is_last() const { return gets_traffic && is_healthy && others_serving == 0; }
@@ -73,6 +83,9 @@ struct Turn {
 struct RotationReport {
     std::vector<ApplicationReport> applications{};
     Turn turn{};
+    /// Version 0.5 never sets this, and counts connections only for a TurnWish and one application.
+    bool has_counts = false;
+    std::string count_error{};  ///< Why the counts are incomplete.
 };
 
 /// A backend that has been unhealthy for longer is not expected back soon.

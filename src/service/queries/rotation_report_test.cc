@@ -76,7 +76,18 @@ TEST_F(TurnOfDeployment, counts_the_connections_to_a_backend_whose_requests_are_
             .applications.front();
     EXPECT_TRUE(report.can_hold);
     EXPECT_FALSE(report.gets_traffic);
-    EXPECT_EQ(report.unrouted, std::vector{statuses.front().endpoint});
+    ASSERT_EQ(report.targets.size(), 1U);
+    EXPECT_EQ(report.targets.front().address, "10.0.0.1:8080");
+    EXPECT_FALSE(report.targets.front().is_shared);
+}
+
+TEST_F(TurnOfDeployment, knows_that_another_site_still_uses_a_drained_target) {
+    add_backend(Availability::Draining);
+    Route other{route.application, {{"b2", statuses.front().endpoint}}};
+    other.application.name = Name::parse("blog").value();
+    const auto reports = report_applications(now, statuses, {&other, 1}, "b1", "");
+    ASSERT_EQ(reports.front().targets.size(), 1U);
+    EXPECT_TRUE(reports.front().targets.front().is_shared);
 }
 
 TEST_F(TurnOfDeployment, is_denied_right_after_the_balancer_has_joined) {

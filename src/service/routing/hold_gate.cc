@@ -51,6 +51,11 @@ void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
         return true;
     });
     if (ended > 0 || !failed.empty()) end_waiting(failed);
+    // A deployment shortens the hold time when it begins the restart.
+    for (Request& each : waiting_) {
+        if (const auto longest = hold_time(each.applications))
+            each.until = std::min(each.until, now + *longest);
+    }
     handle_deadline(now);
 }
 

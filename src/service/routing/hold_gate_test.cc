@@ -177,5 +177,14 @@ TEST(HoldTime, stays_within_its_bounds_whatever_is_announced) {
     EXPECT_FALSE(is_deploying({Availability::Unhealthy, "Target.Deployment: 30s"}));
 }
 
+TEST_F(HoldGateTest, counts_a_shortened_hold_time_from_the_change) {
+    set(shop, deploying_condition(hold_longest));
+    request(1);
+    EXPECT_EQ(run(1min), Ends{});
+    set(shop, deploying_condition(30s));
+    EXPECT_EQ(run(29s), Ends{});
+    EXPECT_EQ(run(1s), Ends{rejected(1)});
+}
+
 }  // namespace
 }  // namespace scrimp::service

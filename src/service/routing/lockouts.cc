@@ -29,12 +29,6 @@ GuardsBySite guards_by_site(const std::vector<Application>& closed) {
     return guards;
 }
 
-TargetTraffic target_traffic(const Application& application) {
-    if (!has_requests(application)) return TargetTraffic::Tcp;
-    if (is_grpc(application.protocol)) return TargetTraffic::Grpc;
-    return speaks_tls(application.protocol) ? TargetTraffic::Https : TargetTraffic::Http;
-}
-
 std::set<SiteTarget> connected_targets(const ServedSites& served, const Route& route) {
     const Application& application = route.application;
     std::set<SiteTarget> targets;
@@ -122,6 +116,12 @@ void visit_receivers(const ServedSites& earlier, const GuardsBySite& earlier_gua
 }
 
 }  // namespace
+
+TargetTraffic target_traffic(const Application& application) {
+    if (!has_requests(application)) return TargetTraffic::Tcp;
+    if (is_grpc(application.protocol)) return TargetTraffic::Grpc;
+    return speaks_tls(application.protocol) ? TargetTraffic::Https : TargetTraffic::Http;
+}
 
 bool locks_out(const Options& before, const Options& after) {
     if (&before == &after) return false;

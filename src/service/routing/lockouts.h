@@ -37,6 +37,8 @@ struct ServedSites {
 /// The values are stored, and sent to the root helper.
 enum class TargetTraffic : std::uint8_t { Http, Https, Grpc, Tcp };
 
+[[nodiscard]] TargetTraffic target_traffic(const Application& application);
+
 struct SiteTarget {
     std::string address{};  ///< An IP address with a port, or the path of a Unix socket.
     TargetTraffic traffic{};

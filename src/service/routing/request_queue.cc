@@ -15,6 +15,17 @@ constexpr std::size_t slots_max = 100'000;
 
 }  // namespace
 
+Instant RequestQueue::Site::timeout_at() const {
+    if (waiting.empty()) return never;
+    const Instant since = waiting.front().since;
+    return std::min(since + queue_timeout, std::max(since, moved_at) + queue_stall_timeout);
+}
+
+Instant RequestQueue::Site::check_at() const {
+    if (waiting.empty()) return never;
+    return std::max(waiting.front().since, checked_at) + slot_check_interval;
+}
+
 void RequestQueue::reject_waiting(Site& site, const auto& is_rejected) {
     std::erase_if(site.waiting, [&](const Waiting& each) {
         if (!is_rejected(each.request)) return false;
@@ -31,11 +42,13 @@ void RequestQueue::handle_request(Instant now, HoldId id, SlotRequest request,
     if (slots >= slots_max || (sites_.size() >= queued_sites_max && !sites_.contains(request.site)))
         return actions_.add({id, Verdict::Trial});
     Site& site = sites_[request.site];
-    site.waiting.push_back({id, std::move(request), now + queue_timeout, may_be_unreported});
+    const bool may_wait = request.may_wait;
+    site.waiting.push_back({id, std::move(request), now, may_be_unreported});
     release_due(now, site);
-    if (site.waiting.size() <= waiting_max) return;
+    const bool has_room = site.waiting.size() <= waiting_max;
+    if (site.waiting.empty() || (has_room && may_wait)) return;
     site.waiting.pop_back();
-    actions_.add({id, Verdict::Rejected});
+    actions_.add({id, has_room ? Verdict::Busy : Verdict::Rejected});
 }
 
 void RequestQueue::handle_ended(Instant now, const SlotRequest& request, bool was_accepted) {
@@ -46,9 +59,13 @@ void RequestQueue::handle_ended(Instant now, const SlotRequest& request, bool wa
     if (const auto ended = site.slots.extract(request.id); !ended) {
         if (site.waiting.size() == waiting) ended_early_.push_back(request.id);
         if (ended_early_.size() > ended_early_max) ended_early_.pop_front();
-    } else if (ended.mapped().is_trial && was_accepted) {
-        const Instant arrival = ended.mapped().since - queue_timeout;
-        std::erase_if(site.slots, [&](const auto& each) { return each.second.since <= arrival; });
+    } else if (was_accepted) {
+        site.moved_at = now;
+        const auto since = [](const auto& each) { return each.second.since; };
+        for (std::size_t i = 0; i < ended.mapped().suspects && !site.slots.empty(); ++i) {
+            const auto oldest = std::ranges::min_element(site.slots, {}, since);
+            if (since(*oldest) < ended.mapped().since) site.slots.erase(oldest);
+        }
     }
     release_due(now, site);
     if (site.slots.empty()) sites_.erase(found);
@@ -65,9 +82,48 @@ bool RequestQueue::handle_exit(Instant now, std::uint32_t worker) {
     return freed > 0;
 }
 
+void RequestQueue::shorten_longest_queue(std::size_t spared) {
+    const auto longest = std::ranges::max_element(
+        sites_, {}, [](const auto& each) { return each.second.waiting.size(); });
+    if (longest == sites_.end() || longest->second.waiting.size() <= spared) return;
+    actions_.add({longest->second.waiting.back().id, Verdict::Rejected});
+    longest->second.waiting.pop_back();
+}
+
+std::vector<std::string> RequestQueue::sites_to_check(Instant now) const {
+    std::vector<std::string> names;
+    for (const auto& [name, site] : sites_) {
+        if (site.check_at() <= now) names.push_back(name);
+    }
+    return names;
+}
+
+void RequestQueue::handle_connections(Instant now, const std::string& name,
+                                      std::size_t connections) {
+    const auto found = sites_.find(name);
+    if (found == sites_.end() || found->second.waiting.empty()) return;
+    Site& site = found->second;
+    site.checked_at = now;
+    std::size_t old = 0;
+    for (const auto& [id, slot] : site.slots) {
+        // A running trial has a connection, and will free the suspected slots.
+        if (slot.suspects > 0 && connections > 0) return;
+        if (slot.since + slot_check_interval <= now) ++old;
+    }
+    if (old > connections) release_first(now, site, old - connections);
+}
+
 void RequestQueue::handle_deadline(Instant now) {
     for (auto& [name, site] : sites_) release_due(now, site);
     std::erase_if(sites_, [](const auto& each) { return each.second.slots.empty(); });
+}
+
+void RequestQueue::release_first(Instant now, Site& site, std::size_t suspects) {
+    const auto& [id, request, since, may_be_unreported] = site.waiting.front();
+    site.slots.emplace(request.id, Slot{request.worker, now, may_be_unreported, suspects});
+    if (may_be_unreported) site.expires_at = std::min(site.expires_at, now + unreported_slot_time);
+    actions_.add({id, suspects > 0 ? Verdict::Trial : Verdict::Granted});
+    site.waiting.pop_front();
 }
 
 void RequestQueue::release_due(Instant now, Site& site) {
@@ -80,29 +136,22 @@ void RequestQueue::release_due(Instant now, Site& site) {
             return end <= now;
         });
     }
-    for (; !site.waiting.empty(); site.waiting.pop_front()) {
-        const auto& [id, request, until, may_be_unreported] = site.waiting.front();
-        const bool is_full = site.slots.size() >= request.limit;
-        if (is_full && now < until) break;
-        const auto is_old = [arrival = until - queue_timeout](const auto& each) {
-            return each.second.since <= arrival;
-        };
-        if (is_full && std::ranges::none_of(site.slots, is_old)) {
-            actions_.add({id, Verdict::Rejected});
+    while (!site.waiting.empty()) {
+        const bool is_full = site.slots.size() >= site.waiting.front().request.limit;
+        if (is_full && now < site.timeout_at()) break;
+        if (!is_full || site.moved_at + queue_stall_timeout <= now) {
+            release_first(now, site, is_full ? 1 : 0);
             continue;
         }
-        site.slots.emplace(request.id, Slot{request.worker, now, may_be_unreported, is_full});
-        if (may_be_unreported)
-            site.expires_at = std::min(site.expires_at, now + unreported_slot_time);
-        actions_.add({id, is_full ? Verdict::Trial : Verdict::Granted});
+        actions_.add({site.waiting.front().id, Verdict::Rejected});
+        site.waiting.pop_front();
     }
 }
 
 Instant RequestQueue::next_deadline() const {
     Instant next = never;
     for (const auto& [name, site] : sites_) {
-        next = std::min(next, site.expires_at);
-        if (!site.waiting.empty()) next = std::min(next, site.waiting.front().until);
+        next = std::min({next, site.expires_at, site.timeout_at(), site.check_at()});
     }
     return next;
 }
