@@ -164,9 +164,15 @@ inline constexpr ProblemKind auth_allows_everyone{
 inline constexpr ProblemKind standby_active{
     "standby-active", ProblemSeverity::Warning, "The standby is serving the site",
     "The primary has failed or was taken out of service, so requests go to the standby. Requests "
-    "return to the primary once it has been healthy for the time set in `failback-delay`. Scrimp "
-    "LB does not copy your data. If you need to copy data back first, run `scrimplb maintenance on "
-    "SITE` on the primary."};
+    "return to the primary once it has been healthy for the time set in `failback-delay`, unless "
+    "the standby may have accepted a write."};
+
+inline constexpr ProblemKind failback_needed{
+    "failback-needed", ProblemSeverity::Warning, "The standby may have newer data than the primary",
+    "The primary is healthy again, but the site stays on its standby, which may have accepted a "
+    "write. Copy the standby's data to the primary, then run `scrimplb failback SITE`. If both use "
+    "the same database, or have no data, run `scrimplb set SITE shared-data true` on the standby. "
+    "The site then always fails back automatically."};
 
 inline constexpr ProblemKind standby_down{
     "standby-down", ProblemSeverity::Warning, "The standby is down",
@@ -186,8 +192,8 @@ inline constexpr std::array site_kinds{
     &app_held_back,     &health_check_failed,  &health_check_not_run, &container_not_ready,
     &folder_missing,    &folder_unreadable,    &dns_record_lost,      &site_without_backend,
     &site_drained,      &site_conflict,        &site_not_allowed,     &site_rejected,
-    &guards_differ,     &auth_allows_everyone, &standby_active,       &standby_down,
-    &maintenance,       &option_superseded,    &option_conflict,      &balancers_differ,
-    &app_untrusted};
+    &guards_differ,     &auth_allows_everyone, &standby_active,       &failback_needed,
+    &standby_down,      &maintenance,          &option_superseded,    &option_conflict,
+    &balancers_differ,  &app_untrusted};
 
 }  // namespace scrimp::problems

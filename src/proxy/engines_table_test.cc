@@ -76,6 +76,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},
         {standby, {"true"}},
+        {shared_data, {"true"}},
         {concurrency_limit, {"20"}},
         {backend_keepalive, {"false"}},
         {underscore_headers, {"true"}},

@@ -153,6 +153,24 @@ TEST(ProxyTraffic, notes_writes_on_kept_http1_connections) {
     EXPECT_TRUE(is_noted("100 GET 4", std::chrono::seconds{30})) << "a sample omits most writes";
 }
 
+TEST(ProxyTraffic, reports_what_may_have_changed_a_backends_data) {
+    Counted counted(nginx_traffic());
+    bool has_written = false;
+    counted.traffic.set_observer(
+        [&](const auto&, const auto& outcomes) { has_written = outcomes.may_have_written; });
+    const auto writes = [&](const char* method, const char* status) {
+        counted.hear(fmt::format("scrimp: 1 {}|scrimp_web|200|10.0.0.1:80|{}|0.1", method, status));
+        return has_written;
+    };
+    for (const char* status : {"200", "303", "500", "502", "-"}) {
+        EXPECT_TRUE(writes("POST", status)) << status;
+        EXPECT_FALSE(writes("GET", status)) << status;
+    }
+    EXPECT_TRUE(writes("GET", "101"));
+    EXPECT_FALSE(writes("POST", "404"));
+    EXPECT_TRUE(writes("", "200")) << "an older configuration does not report the method";
+}
+
 TEST(ProxyTraffic, ignores_what_it_does_not_know) {
     Counted counted(nginx_traffic());
     for (const char* words : {"|404|-|-|-", "scrimp_other|200|10.0.0.1:80|200|0.1", "", "|", "web",

@@ -116,7 +116,7 @@ class ApplicationsContract(RequestCase):
                     self.assertIn(self.runs_of(name, method, headers),
                                   range(1, repeated + 1) if method == "DELETE" else [1])
         self.assertIn(self.runs_of("four", "PUT", body=b"text"),
-                      {"nginx": [2], "haproxy": [1, 4], "caddy": [1]}[ENGINE])
+                      {"nginx": [2], "haproxy": [1], "caddy": [1]}[ENGINE])
 
     def probe_server_error(self):
         for name, method, status, is_retried in (
@@ -234,14 +234,14 @@ class ApplicationsContract(RequestCase):
             self.app.seen.release()
 
     def probe_etag(self):
-        for name, tag, size, marked in (
+        for name, tag, length, marked in (
                 ("one", '"7"', 5000, 'W/"7-scrimp"'), ("hasty", '"7"', 5000, 'W/"7-scrimp"'),
                 ("one", '"7-gzip"', 5000, 'W/"7-gzip-scrimp"'), ("raw", '"7"', 5000, None),
                 ("one", 'W/"7"', 5000, None),
                 ("one", '"7"', 1023, 'W/"7-scrimp"' if ENGINE == "haproxy" else None),
                 ("one", "7", 5000, 'W/"7-scrimp-bare"' if ENGINE == "nginx" else None)):
-            with self.subTest(application=name, tag=tag, size=size):
-                path = f"/document/{urllib.parse.quote(tag, safe='')}/{size}"
+            with self.subTest(application=name, tag=tag, length=length):
+                path = f"/document/{urllib.parse.quote(tag, safe='')}/{length}"
                 self.assertEqual(self.ask(name, path).headers["etag"], tag)
                 seen = self.ask(name, path, GZIP).headers["etag"]
                 self.assertEqual(seen, tag if ENGINE == "caddy" else marked or tag)

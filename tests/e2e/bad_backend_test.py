@@ -34,19 +34,19 @@ class Errors(BadBackendCase):
 
 
 class Hung(BadBackendCase):
-    def test_its_gets_are_retried_and_its_posts_are_not(self):
+    def test_its_gets_are_retried_and_its_writes_are_not(self):
         self.serve(2, health_check=HTTP_CHECK, balance="round-robin")
         hung = self.servers[0]
         hung.is_frozen = True
         with ThreadPoolExecutor(24) as threads:
             gets = [threads.submit(self.lb.get, path="/get", seconds=PATIENCE) for _ in range(12)]
             wait_until(lambda: self.received("/get") == 12, PATIENCE, "the GETs arrive")
-            posts = [threads.submit(self.lb.get, path="/post", method="POST", seconds=PATIENCE)
-                     for _ in range(4)]
+            posts = [threads.submit(self.lb.get, path="/post", method=method, seconds=PATIENCE)
+                     for method in 4 * ("POST",) + 4 * ("PUT",) + 4 * ("DELETE",)]
         self.assertTrue(hung.count("/get"))
         self.assertEqual([each.result().status for each in gets], 12 * [200])
         self.assertEqual([each.result().status for each in posts].count(503), hung.count("/post"))
-        self.assertEqual(self.received("/post"), 4)
+        self.assertEqual(self.received("/post"), 12)
 
     def test_the_requests_of_the_last_backend_keep_waiting(self):
         self.serve(1, health_check=HTTP_CHECK)

@@ -74,7 +74,7 @@ class CachedCluster(FleetCase):
     def test_a_standby_and_its_primary_do_not_share_their_copies(self):
         balancer = self.balancer(failback_delay="0s")
         primary = self.serve(balancer)
-        standby = self.backend("b2", site(cache_lifetime="1h", standby=True))
+        standby = self.backend("b2", site(cache_lifetime="1h", standby=True, shared_data=True))
         wait_until(lambda: balancer.upstreams().get("b2", {}).get("state") == "healthy", PATIENCE,
                    "the standby is ready")
         self.assertEqual(source_of(balancer), "HIT")

@@ -247,7 +247,7 @@ class Options(unittest.TestCase):
     def test_requests_are_sent_elsewhere(self):
         moved = self.get("moved", "/old?x")
         self.assertEqual(moved.status, 308)
-        self.assertTrue(moved.headers["location"].endswith("/new"), moved.headers)
+        self.assertTrue(moved.headers["location"].endswith("/new?x"), moved.headers)
         self.assertEqual(self.get("moved", "/older").status, 200)
         port = self.cluster.nginx.https_port
         full = self.get("www", "/a?b", f"www.w.localhost:{port}")

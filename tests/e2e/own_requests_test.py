@@ -2,6 +2,7 @@
 response from one that has never given any. SCRIMP_ENGINE names the proxy."""
 
 import contextlib
+import json
 import os
 import re
 import socketserver
@@ -38,8 +39,8 @@ def count(server, agent: str) -> int:
 
 
 def requests_of(balancer: Balancer) -> dict:
-    (route,) = socket_client.ask(balancer.node, "/v1/routes").json["routes"]
-    return route["site"].get("requests") or {}
+    (row,) = json.loads(balancer.verb("apps", "--format=json").stdout)["applications"]
+    return row["site"].get("requests") or {}
 
 
 class OwnRequests(SwitchCase):

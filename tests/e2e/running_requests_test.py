@@ -93,6 +93,7 @@ class ShopCase(FleetCase):
         if path:
             web = {"name": "web", "domains": [WEB], "application-socket": path}
         balancer = self.balancer(config={"backend-config": {"applications": [web]}},
+                                 capabilities=("CAP_SYS_PTRACE",) if path else (),
                                  reload_burst=1000)
         self.start_shop(balancer, path or ("127.0.0.1", APPLICATION_PORT + 1))
         self.wait_served(balancer)
@@ -146,11 +147,11 @@ class Short(ShopCase):
         backend.must("drain", "web")
         backend.node.stop(PATIENCE)
         backend.start()
-        self.assertIn("draining", backend.verb("apps").stdout)
+        wait_until(lambda: "draining" in backend.verb("apps").stdout, PATIENCE, "it is drained")
+        self.assertEqual(balancer.get().status, 503)
         backend.must("undrain", "web")
         backend.node.stop(PATIENCE)
         backend.start()
-        self.assertNotIn("draining", backend.verb("apps").stdout)
         balancer.wait_answer(200)
 
 

@@ -7,11 +7,12 @@ import random
 import shutil
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from harness.case import WEB
-from harness.fleet import (APPLICATION_PORT, DEGRADED, HTTPS_PORT, OFFICE, PATIENCE, VISITOR, WELL,
-                           Balancer, FleetCase, Host, Visitors, site)
+from harness.fleet import (APPLICATION_PORT, DEGRADED, FAILED, HTTPS_PORT, OFFICE, PATIENCE,
+                           VISITOR, WELL, Balancer, FleetCase, Host, Visitors, site)
 from harness.http_service import HttpService, Reply, Request
 from harness.machines.namespace import NamespaceMachine
 from harness.node import application
@@ -49,10 +50,11 @@ class StandbyCase(FleetCase):
         host.start()
         return host
 
-    def pair(self, *balancers: Balancer, **options: Any) -> tuple[Host, Host]:
+    def pair(self, *balancers: Balancer, is_shared: bool = True,
+             **options: Any) -> tuple[Host, Host]:
         """Starts a primary with `options`, and a standby."""
         primary = self.wired("primary", site(**options))
-        standby = self.wired("standby", site(standby=True))
+        standby = self.wired("standby", site(standby=True, shared_data=is_shared))
         self.wait_together()
         for balancer in balancers:
             balancer.wait_answered_by(primary)
@@ -106,6 +108,25 @@ class Short(StandbyCase):
         standby.start_server()
         wait_until(lambda: "standby-down" not in balancer.codes(), PATIENCE, "the standby is up")
 
+    def test_a_site_stays_on_a_standby_with_a_write_until_the_command(self) -> None:
+        balancer = self.balancer(failback_delay="0s", damping="0s")
+        primary, standby = self.pair(balancer, is_shared=False)
+        failback = command_of("high-availability.md", "scrimplb failback")
+        words = failback.replace("shop.example.com", WEB).split()[1:]
+        primary.must("maintenance", "on")
+        balancer.wait_answered_by(standby)
+        self.assertEqual(balancer.get(method="POST", body="note").backend, "standby")
+        self.assertIn("no primary is healthy", primary.must(*words, status=FAILED))
+        primary.must("maintenance", "off")
+        balancer.wait_problem("failback-needed", "scrimplb failback web")
+        self.assertEqual(balancer.get().backend, "standby")
+        standby.server.stop()
+        balancer.wait_problem("failback-needed", "Start the standby")
+        self.assertEqual(balancer.get().status, 503)
+        self.assertIn("is served by its primary", primary.must(*words))
+        self.assertEqual(balancer.get().backend, "primary")
+        self.assertIn("has no standby", balancer.must("failback", "other", status=FAILED))
+
 
 class Commands(StandbyCase):
     def test_the_example_of_the_manual(self) -> None:
@@ -142,6 +163,44 @@ class Commands(StandbyCase):
         command = command_of("health.md", "scrimplb set SITE standby")
         standby.must(*command.replace("SITE", WEB).split()[1:], *here)
         self.assertFalse(balancer.upstreams()["standby"]["in_rotation"])
+
+        primary.must("maintenance", "on")
+        balancer.wait_answered_by(standby)
+        self.assertEqual(balancer.get(method="POST").backend, "standby")
+        primary.must("maintenance", "off")
+        balancer.wait_problem("failback-needed")
+        command = command_of("troubleshooting.md", "scrimplb set SITE shared-data")
+        standby.must(*command.replace("SITE", WEB).split()[1:], *here)
+        balancer.wait_answered_by(primary)
+
+    def test_only_a_standby_without_a_write_is_left_automatically(self) -> None:
+        """Sends few requests, because a burst would count as a possible loss of their reports."""
+        messages = os.path.join(self.directory, "messages")
+        balancer = self.balancer(notify=["tee", "-a", messages], config={"notify-delay": "1s"})
+        primary, standby = self.pair(balancer, is_shared=False)
+
+        def maintain(word: str, serving: Host) -> None:
+            primary.must("maintenance", word)
+            wait_until(lambda: balancer.upstreams()[serving.name]["in_rotation"]
+                       and balancer.status()["rollout"]["phase"] == "idle",
+                       PATIENCE, f"{serving.name} serves")
+            balancer.wait_for_old_workers()
+
+        maintain("on", standby)
+        self.assertEqual(balancer.get().backend, "standby")
+        maintain("off", primary)
+        maintain("on", standby)
+        with ThreadPoolExecutor(1) as threads:
+            order = threads.submit(balancer.get, path="/hold", method="POST", seconds=PATIENCE)
+            wait_until(lambda: standby.server.count("/hold"), PATIENCE, "the order runs")
+            primary.must("maintenance", "off")
+            holds_for(lambda: balancer.upstreams()["standby"]["in_rotation"], 2, "it stays")
+            standby.server.thaw()
+        self.assertEqual(order.result().status, 200)
+        wait_until(lambda: "scrimplb failback web" in read(messages), PATIENCE, "the alert")
+        command = command_of("troubleshooting.md", "scrimplb failback")
+        balancer.must(*command.replace("SITE", WEB).split()[1:])
+        self.assertEqual(balancer.get().backend, "primary")
 
     def test_a_deployment_holds_requests_but_a_drain_uses_the_standby(self) -> None:
         balancer = self.balancer()
@@ -254,13 +313,29 @@ class Long(StandbyCase):
         for balancer in balancers:
             balancer.wait_answered_by(primary)
 
+    def test_a_write_through_one_balancer_keeps_both_on_the_standby(self) -> None:
+        balancers = [self.balancer(name, failback_delay="0s") for name in ("lb1", "lb2")]
+        primary, standby = self.pair(*balancers, is_shared=False)
+        primary.server.stop()
+        for balancer in balancers:
+            balancer.wait_answered_by(standby)
+        self.assertEqual(balancers[1].get(method="POST").backend, "standby")
+        primary.start_server()
+        balancers[0].wait_problem("failback-needed")
+        balancers[1].node.stop(PATIENCE)
+        self.assertIn("lb2 does not respond", standby.wait_says(["failback", WEB], FAILED, "lb2"))
+        self.assertEqual(balancers[0].get().backend, "primary")
+        balancers[1].start()
+        balancers[1].wait_answered_by(primary)
+        holds_for(lambda: balancers[0].get().backend == "primary", 3, "the command still counts")
+
     def measure(self, what: str, fail: Callable[[Host], None],
                 repair: Callable[[Host], None], others: int = 0) -> None:
         """With the default health check. `others`: further applications of the primary."""
         balancer = self.balancer(failback_delay="1s", damping="0s")
         web = application("web", HTTPS_PORT, APPLICATION_PORT, [WEB])
         primary = self.wired("primary", web, *(site(f"a{n}", f"a{n}.test") for n in range(others)))
-        standby = self.wired("standby", {**web, "standby": True})
+        standby = self.wired("standby", {**web, "standby": True, "shared-data": True})
         balancer.wait_answered_by(primary)
         time.sleep(SETTLE_SECONDS)
         seconds = []

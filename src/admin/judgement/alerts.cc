@@ -50,7 +50,10 @@ void add_standby_alerts(const Site& site, std::vector<Alert>& alerts) {
             alerts.push_back({key, false, fmt::format("{} {}", site.name, resolution)});
         }
     };
-    add(problems::standby_active, true, "is served by its primary again.");
+    const bool is_back =
+        !problem.is(problems::standby_active) && !problem.is(problems::failback_needed);
+    add(problems::standby_active, is_back, "is served by its primary again.");
+    add(problems::failback_needed, is_back, "no longer waits for a failback.");
     add(problems::standby_down, site.standby.is_healthy, "has a healthy standby again.");
 }
 

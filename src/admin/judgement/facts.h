@@ -99,6 +99,7 @@ struct RouteRow {
     std::string missing_standby{};        ///< The machine that was its standby, and is gone.
     std::uint32_t concurrency_limit = 0;  ///< 0 if it has none.
     bool has_cache = false;               ///< The running proxy caches one of its places.
+    bool awaits_failback = false;         ///< Its standby may have newer data.
 };
 
 /// A refused announcement, or a refused application of one.

@@ -202,6 +202,7 @@ void judge_served(Site& site, const Situation& situation, const Index& index, co
     // A failover explains the faults of the primary. A standby that is down is less urgent.
     const bool reports_standby =
         site.standby.problem.is(problems::standby_active) ||
+        site.standby.problem.is(problems::failback_needed) ||
         (site.standby.problem && pool.fault == nullptr && !has_failures && !is_starting && !visit);
     const bool is_answered =
         pool.is_served_well || (pool.is_served_anyway && !fails_now(route.traffic));
@@ -276,6 +277,10 @@ Site judge_route(const Situation& situation, const Index& index, const RouteRow&
         judge_served(site, situation, index, route, pool);
         if (!site.problem.is(problems::certificate_expired)) describe_cache(site, situation.now);
     }
+    // The site is down only because it must not fail back.
+    if (site.state == SiteState::Down && !site.is_planned && !site.standby.is_healthy &&
+        site.standby.problem.is(problems::failback_needed))
+        site.problem = site.standby.problem;
     return site;
 }
 

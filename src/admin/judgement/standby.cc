@@ -39,8 +39,9 @@ Problem primary_problem(const RouteRow& route) {
     Problem problem = upstream_problem(name, primary);
     if (is_planned_state(primary.state)) {
         problem.fix = fmt::format(
-            "To switch back, run `scrimplb {} {}`.",
-            primary.state == Availability::Draining ? "undrain" : "maintenance off", name);
+            "To switch back, run `scrimplb {} {}`{}.",
+            primary.state == Availability::Draining ? "undrain" : "maintenance off", name,
+            route.awaits_failback ? fmt::format(", then `scrimplb failback {}`", name) : "");
     }
     return problem;
 }
@@ -57,6 +58,23 @@ Problem standby_down_problem(const std::string& application, const std::string& 
                              const std::string& fix) {
     return {&problems::standby_down, application,
             fmt::format("The standby of {} is down. {}", application, cause), fix};
+}
+
+/// `standby` is the problem that the standby would have otherwise.
+Problem failback_problem(const RouteRow& route, const UpstreamRow& primary,
+                         const Problem& standby) {
+    const std::string& name = route.application;
+    const bool is_down = standby.is(problems::standby_down);
+    return {&problems::failback_needed, name,
+            fmt::format("The primary of {} on {} is healthy, but the site stays on its standby, "
+                        "which may have newer data.{}",
+                        name, primary.member_name, is_down ? " " + standby.cause : ""),
+            is_down ? fmt::format("Start the standby. To use the primary's data instead, run "
+                                  "`scrimplb failback {}`.",
+                                  name)
+                    : fmt::format("Copy the standby's data to the primary, then run `scrimplb "
+                                  "failback {}`.",
+                                  name)};
 }
 
 }  // namespace
@@ -84,6 +102,11 @@ StandbyState judge_standby(const RouteRow& route) {
             state.problem = standby_active_problem(route, each);
         }
     }
+    const auto primary = std::ranges::find_if(route.upstreams, [](const UpstreamRow& each) {
+        return !each.is_standby && each.state == Availability::Healthy;
+    });
+    if (route.awaits_failback && primary != route.upstreams.end())
+        state.problem = failback_problem(route, *primary, state.problem);
     return state;
 }
 

@@ -22,23 +22,6 @@ namespace {
 /// A balancer responds when its proxy has been reloaded.
 constexpr Duration purge_timeout = std::chrono::seconds{45};
 
-/// Returns the running balancers whose version has a cache.
-std::vector<std::string> caching_balancers(const AdminSources& sources,
-                                           const service::BalancerList& balancers,
-                                           const std::string& self) {
-    std::vector<std::string> names;
-    if (balancers.is_one()) names.push_back(self);
-    if (sources.session() == nullptr) return names;
-    for (const swim::Member& member : sources.session()->members()) {
-        const swim::Profile& profile = *member.profile;
-        const auto announced = service::decode_metadata(profile.metadata);
-        if (profile.name != self && balancers.answers(profile.name) && announced &&
-            announced->level >= service::cache_level)
-            names.push_back(profile.name);
-    }
-    return names;
-}
-
 /// Returns the subject of the call for a name, a site or a page's URL, or "" for anything else.
 std::string purge_subject(const std::string& typed) {
     const auto url = service::parse_url(typed, runtime::domain_in_punycode);
@@ -63,6 +46,22 @@ service::PurgeResponse purge_caches(service::Registry& registry, const std::stri
 }
 
 }  // namespace
+
+std::vector<std::string> balancers_from_level(const AdminSources& sources,
+                                              const service::BalancerList& balancers,
+                                              const std::string& self, std::uint64_t level) {
+    std::vector<std::string> names;
+    if (balancers.is_one()) names.push_back(self);
+    if (sources.session() == nullptr) return names;
+    for (const swim::Member& member : sources.session()->members()) {
+        const swim::Profile& profile = *member.profile;
+        const auto announced = service::decode_metadata(profile.metadata);
+        if (profile.name != self && balancers.answers(profile.name) && announced &&
+            announced->level >= level)
+            names.push_back(profile.name);
+    }
+    return names;
+}
 
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries) {
     calls.serve(service::purge_topic, [&calls, &routes, &deliveries](
@@ -101,7 +100,8 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
         // The proxy of a balancer continues to run without its node.
         for (const admin::OfflineRow& machine : absent_balancers()) (*responses)[machine.name];
         std::map<std::string, Json> requests;
-        for (const std::string& name : caching_balancers(sources, balancers, calls.self()))
+        for (const std::string& name :
+             balancers_from_level(sources, balancers, calls.self(), service::cache_level))
             requests[name] = struct_json(service::PurgeRequest{site});
         const auto take = [responses](const std::string& name, const Json* body) {
             (*responses)[name] = read_answer<service::PurgeResponse>(body);

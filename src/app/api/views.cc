@@ -321,6 +321,7 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
             view.routes.back().is_plain = service::is_plain(shown, http_port);
             view.routes.back().guards = guards.of(shown);
             view.routes.back().missing_standby = status.missing_standby;
+            view.routes.back().awaits_failback = status.awaits_failback;
             view.routes.back().concurrency_limit = shown.options->concurrency_limit.value_or(0);
             if (const auto& login = shown.options->forward_auth) {
                 view.routes.back().login = login->application;

@@ -77,11 +77,14 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    }),
       connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
       folders_(loop, proxy_program(config)),
-      traffic_(loop, config, rollout.options, [this](const auto& instance, const auto& outcomes) {
-          routes_.outliers().handle_requests(instance, outcomes);
-          listeners_.requests(instance, outcomes);
-          if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
-      }) {}
+      traffic_(loop, config, rollout.options,
+               [this](const auto& instance, const auto& outcomes) {
+                   routes_.outliers().handle_requests(instance, outcomes);
+                   listeners_.requests(instance, outcomes);
+                   if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
+               }),
+      running_requests_(loop, request_log_.thread(), routes_, traffic_,
+                        generator_of(config).marks_long_lived) {}
 
 RegistryDriver::Hooks Balancer::registry_hooks() {
     return {.table_changed = [this] { traffic_.handle_table(registry().table()); },

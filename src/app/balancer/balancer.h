@@ -22,6 +22,7 @@
 #include "app/balancer/proxy_driver.h"
 #include "app/balancer/registry_driver.h"
 #include "app/balancer/request_log.h"
+#include "app/balancer/running_requests.h"
 #include "app/cluster/session.h"
 
 namespace scrimp::app {
@@ -93,6 +94,7 @@ class Balancer {
     ConnectionLimitWatch connection_limit_;
     FolderWatch folders_;
     ProxyTraffic traffic_;
+    RunningRequests running_requests_;
 };
 
 }  // namespace scrimp::app

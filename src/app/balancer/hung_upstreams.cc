@@ -14,10 +14,13 @@ HungUpstreams::HungUpstreams(boost::asio::io_context& loop, Count count, Found f
       silence_(silence),
       timer_(loop, [this](Instant now) { check(now); }) {}
 
-void HungUpstreams::set_suspects(const std::set<Endpoint>& suspects) {
+void HungUpstreams::set_suspects(const std::map<Endpoint, Instant>& suspects) {
     const Instant now = runtime::now();
     std::erase_if(suspects_, [&](const auto& each) { return !suspects.contains(each.first); });
-    for (const Endpoint& each : suspects) suspects_.try_emplace(each, Suspect{now});
+    for (const auto& [endpoint, from] : suspects) {
+        Suspect& suspect = suspects_[endpoint];
+        if (suspect.from != from) suspect = {.check_at = from, .from = from};
+    }
     check(now);
 }
 
@@ -36,7 +39,8 @@ void HungUpstreams::check(Instant now) {
                                    counts.bytes_received == suspect.counts->bytes_received;
             const bool is_found = is_silent && counts.all > 0;
             const bool is_over = is_silent && (!is_found || suspect.was_found);
-            suspect = {is_over ? never : now + silence_, counts, suspect.was_found || is_found};
+            suspect = {is_over ? never : now + silence_, counts, suspect.was_found || is_found,
+                       suspect.from};
             if (is_found) found_(endpoint);
         }
         next = std::min(next, suspect.check_at);

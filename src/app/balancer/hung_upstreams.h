@@ -7,7 +7,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 
 #include <boost/asio/io_context.hpp>
 
@@ -32,13 +31,14 @@ class HungUpstreams {
                   Duration silence = hung_silence);
 
     /// Takes service::hung_upstreams().
-    void set_suspects(const std::set<Endpoint>& suspects);
+    void set_suspects(const std::map<Endpoint, Instant>& suspects);
 
   private:
     struct Suspect {
         Instant check_at{};
         std::optional<runtime::ConnectionCounts> counts{};
         bool was_found = false;
+        Instant from{};
     };
 
     void check(Instant now);

@@ -20,9 +20,9 @@ TEST(HungUpstreams, are_given_up_only_when_no_connection_makes_progress) {
     HungUpstreams hung(
         loop, [&](const Endpoint&) { return samples.at(sampled++); },
         [&](const Endpoint&) { found_after.push_back(sampled); }, std::chrono::milliseconds{1});
-    hung.set_suspects({upstream});
+    hung.set_suspects({{upstream, Instant()}});
     ASSERT_TRUE(runtime::run_until(loop, [&] { return found_after.size() == 2; }));
-    hung.set_suspects({upstream});
+    hung.set_suspects({{upstream, Instant()}});
     EXPECT_EQ(found_after, (std::vector<std::size_t>{4, 6}));
 }
 

@@ -78,9 +78,6 @@ OutlierDriver::OutlierDriver(boost::asio::io_context& loop, service::Registry& r
 
 void OutlierDriver::set_upstreams(const std::vector<service::UpstreamStatus>& statuses) {
     outliers_.set_upstreams(runtime::now(), statuses);
-    std::erase_if(refusing_, [&statuses](const service::InstanceKey& each) {
-        return std::ranges::count(statuses, each.second, &service::UpstreamStatus::endpoint) == 0;
-    });
     overloaded_ = service::overload_probes(statuses);
     probe_overloaded();
     run_actions();
@@ -94,7 +91,7 @@ void OutlierDriver::set_ejection(bool is_on) {
 void OutlierDriver::handle_requests(const service::InstanceKey& instance,
                                     const service::RequestOutcomes& outcomes) {
     outliers_.handle_requests(runtime::now(), instance, outcomes);
-    if (outcomes.pages > 0) refusing_.erase(instance);
+    if (outcomes.may_have_written && registry_.handle_write(runtime::now(), instance)) changed_();
     if (outcomes.answered > 0 &&
         registry_.handle_response(runtime::now(), instance,
                                   outcomes.is_sample || outcomes.answered > 1))
@@ -111,7 +108,7 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
         if (outcome.well && step != ProbeStep::Answer && !probe.path.empty()) {
             return run_step(id, probe, ProbeStep::Answer);
         }
-        if (service::is_refusal(outcome.status())) refusing_.insert(probe.instance);
+        if (service::is_refusal(outcome.status())) outliers_.handle_rejection(probe.instance);
         // A probe that this machine cannot run says nothing against the backend.
         const bool is_failure = !outcome.well && !outcome.hindered &&
                                 !outcome.reason.starts_with(reason::command_failed);
@@ -126,7 +123,7 @@ void OutlierDriver::run_step(std::uint64_t id, const service::ProbeUpstream& pro
 }
 
 bool OutlierDriver::accepts_request(const service::InstanceKey& instance) const {
-    return !refusing_.contains(instance) && !(ignores_get_ && ignores_get_(instance));
+    return !outliers_.has_rejected(instance) && !(ignores_get_ && ignores_get_(instance));
 }
 
 void OutlierDriver::probe_overloaded() {
@@ -134,7 +131,7 @@ void OutlierDriver::probe_overloaded() {
         if (!accepts_request(probe.instance)) continue;
         const auto done = [this, instance = probe.instance](const service::CheckOutcome& outcome) {
             const auto ended = overload_runs_.extract(instance);  // It owns this function.
-            if (service::is_refusal(outcome.status())) refusing_.insert(instance);
+            if (service::is_refusal(outcome.status())) outliers_.handle_rejection(instance);
             overload_timer_.arm(runtime::now() + overload_probe_pause);
             if (outcome.well && registry_.handle_response(runtime::now(), instance, true))
                 changed_();

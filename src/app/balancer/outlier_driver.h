@@ -1,15 +1,13 @@
 // Drives service::Outliers: gives it the upstreams and their requests, runs its probes as health
 // checks, and hands its findings to the Registry.
 //
-// A probe omits its GET if the target never responds to one. It also does so after a refusal, until
-// a visitor receives a page, because an application may lock its owner out after many in a row.
+// A probe omits its GET if the target never responds to one.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -53,7 +51,6 @@ class OutlierDriver {
     std::string ca_file_;
     std::function<void()> changed_;
     std::function<bool(const service::InstanceKey&)> ignores_get_;
-    std::set<service::InstanceKey> refusing_;
     service::Outliers outliers_;
     service::OutlierFindings handed_;
     std::map<std::uint64_t, std::unique_ptr<runtime::CheckRun>> runs_;

@@ -61,6 +61,10 @@ class ProxyTraffic {
     void handle_table(const service::RoutingTable& table);
     /// Null: there are none.
     [[nodiscard]] const proxy::TrafficCounts* figures() const { return counts_.get(); }
+    /// Returns the source of the proxy's reports of writes, or null if there are none.
+    [[nodiscard]] const runtime::TrafficDriver* write_reports() const {
+        return source_ && source_->reports_writes ? driver_.get() : nullptr;
+    }
     void close();
 
   private:

@@ -69,7 +69,7 @@ void UpstreamMonitorDriver::set_config(const service::UpstreamMonitorConfig& con
 }
 
 void UpstreamMonitorDriver::set_upstreams(const std::vector<service::UpstreamStatus>& statuses) {
-    const std::set<Endpoint> before = std::exchange(suspects_, service::hung_upstreams(statuses));
+    const auto before = std::exchange(suspects_, service::hung_upstreams(statuses));
     for (const service::UpstreamStatus& each : statuses) {
         if (each.condition.state == service::Availability::Healthy &&
             before.contains(each.endpoint))

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 
 #include <boost/asio/io_context.hpp>
@@ -76,7 +77,7 @@ class UpstreamMonitorDriver {
     runtime::PortProber prober_;
     StaleConnections stale_connections_;
     HungUpstreams hung_;
-    std::set<Endpoint> suspects_;
+    std::map<Endpoint, Instant> suspects_;
     runtime::DeadlineTimer timer_;
 };
 

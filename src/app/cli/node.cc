@@ -1,5 +1,5 @@
-// `scrimplb leave`, `join`, `force-leave`, `purge` and `reload`, for any running node; and
-// `revoke` and `release`, for a load balancer.
+// `scrimplb leave`, `join`, `force-leave`, `purge`, `failback` and `reload`, for any running node;
+// and `revoke` and `release`, for a load balancer.
 #include <memory>
 #include <string>
 #include <utility>
@@ -51,6 +51,12 @@ constexpr const char* purge_footer =
     "has no copies to serve. The URL of a page empties the whole site that serves it.\n"
     "Example:\n"
     "  scrimplb purge blog.example.com\n";
+
+constexpr const char* failback_footer =
+    "A site stays on its standby if the standby may have accepted a write. Copy the standby's\n"
+    "data to the primary first, because Scrimp LB does not. The primary must be healthy.\n"
+    "Example:\n"
+    "  scrimplb failback shop.example.com\n";
 
 constexpr const char* reload_footer =
     "This has the same effect as SIGHUP, but waits for the balancers. It exits with 1 if a file "
@@ -142,6 +148,15 @@ void add_node_verbs(CLI::App& cli, Verbs& verbs) {
             return send_node_action(words, "/v1/purge", {{"application", words.application}});
         });
     purge->add_option("site", purged->application, "A domain, a URL or an application")
+        ->type_name("SITE")
+        ->required();
+
+    const auto [failback, returned] = add(
+        "failback", "Return a site from its standby to its primary", failback_footer,
+        [](const NodeWords& words) {
+            return send_node_action(words, "/v1/failback", {{"application", words.application}});
+        });
+    failback->add_option("site", returned->application, "A domain or an application")
         ->type_name("SITE")
         ->required();
 

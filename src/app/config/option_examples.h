@@ -79,6 +79,7 @@ inline constexpr auto option_examples = std::to_array<OptionExample>({
     {option_group::balancing, "weight", "50"},
     {option_group::balancing, "concurrency-limit", "20"},
     {option_group::balancing, "standby"},
+    {option_group::balancing, "shared-data"},
     {option_group::balancing, "label", "v2"},
     {option_group::balancing, "canary", "JSON", "--canary label=v2 --canary share=5"},
 });

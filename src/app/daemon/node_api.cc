@@ -30,6 +30,9 @@ void RunningNode::open_api() {
     if (balancer()) serve_purges(peers_.calls, *routes(), *deliveries());
     add_purge_route(api_.router, sources, peers_.balancers, peers_.calls,
                     [this] { return absent_balancers(); });
+    if (balancer()) serve_failbacks(peers_.calls, *routes(), *deliveries());
+    add_failback_route(api_.router, sources, peers_.balancers, peers_.calls,
+                       [this] { return absent_balancers(); });
     start_notifications(sources);
     api_.exposure = std::make_unique<ExposureDriver>(
         ExposureDriver::Parts{api_.router, sources, peers_.balancers, peers_.calls, notify},

@@ -263,6 +263,11 @@ TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper)
         EXPECT_EQ(options_of_shop(table), service::Options{}) << "it describes one backend";
         return;
     }
+    if (shop_.options->shared_data) {
+        EXPECT_TRUE(balancer_.registry.applications_of("b1").front().options->shared_data);
+        EXPECT_EQ(options_of_shop(table), service::Options{}) << "the proxy does not need it";
+        return;
+    }
     EXPECT_EQ(options_of_shop(table), *shop_.options);
     EXPECT_EQ(after_restart(backend), *shop_.options);
     EXPECT_GT(expect_root_accepts(table), 0);

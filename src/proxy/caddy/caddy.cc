@@ -11,8 +11,8 @@
 // group has a matcher for all names of its routes, which Caddy searches by bisection. Exact names
 // come first, then wildcards, the longest first. For the same name the longest path comes first.
 //
-// No request that can be repeated is lost when a backend fails: it is retried on another one. GET,
-// HEAD, OPTIONS and DELETE are repeated once, since they have no body; Caddy 2.6 does not keep
+// No request that can be repeated is lost when a backend fails: it is retried on another one. GET
+// and HEAD are repeated once, since they have no body; Caddy 2.6 does not keep
 // bodies for a second attempt. Other requests are retried only if no connection was made. Gossip
 // removes failed backends. Caddy's own ejection only protects requests in the seconds before that.
 // Cost: linear in the table.

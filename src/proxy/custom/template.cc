@@ -161,6 +161,7 @@ std::string custom_name_of(const KeySpec& option) {
     if (option.name == service::option_key::maintenance_page) return "";
     if (option.name == service::option_key::application_host) return "";
     if (option.name == service::option_key::standby) return "";
+    if (option.name == service::option_key::shared_data) return "";
     if (option.name == service::option_key::auth_check) return "";
     if (option.name == service::option_key::plain_http) return "";  // It is in `tls`.
     std::string name(option.name);

@@ -82,6 +82,8 @@ inline constexpr std::chrono::hours long_pause{1};
 /// Methods of the requests that may be repeated after they have reached an application.
 inline constexpr std::array<std::string_view, 6> repeatable_methods = {"GET", "HEAD",   "OPTIONS",
                                                                        "PUT", "DELETE", "PROPFIND"};
+/// A larger table does without Generator::marks_long_lived, which costs about 10 kB for each route.
+inline constexpr std::size_t marked_routes_max = 500;
 /// Clients whose rate the proxy remembers for each application. The first ones are forgotten.
 inline constexpr std::size_t limited_clients_max = 10'000;
 /// Timeouts for the head of a request, and for the pause between two requests on a connection;

@@ -118,7 +118,9 @@ service::RequestOutcomes outcome_of_status(unsigned status) {
     if (status == 0 || status == 499 || status == 504) return {.unanswered = 1};
     if (status >= 500) return {.failed = 1};
     if (status == 103) return {.answered = 1, .has_early_hints = true};
-    return {.answered = 1, .pages = status < 300 || status == 304 ? 1U : 0U};
+    return {.answered = 1,
+            .pages = status < 300 || status == 304 ? 1U : 0U,
+            .upgrades = status == 101 ? 1U : 0U};
 }
 
 struct TrafficMeter::Counts {

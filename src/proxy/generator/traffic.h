@@ -212,6 +212,8 @@ struct TrafficSource {
     std::string_view unprivileged_question = {};
     bool takes_udp = false;   ///< It sends them to a UDP port, not to a Unix socket.
     bool is_default = false;  ///< Whether it costs so little that it is on unless switched off.
+    /// It reports each request's method, and the node notices lost lines.
+    bool reports_writes = false;
 };
 
 // The link by which the daemon says what a proxy is to tell of its requests.

@@ -19,7 +19,7 @@
 //
 // No request that can be repeated is lost when a backend fails. If a connection is refused, or
 // closed without an answer, the request is retried on another server (`redispatch 1`, `retry-on`).
-// Other methods than repeatable_methods are retried only if nothing was sent. Gossip removes failed
+// Methods that can change data are retried only if nothing was sent. Gossip removes failed
 // backends: HAProxy makes no health checks, so its servers are up unless we disable them. After a
 // reload the old process answers one more request on each idle connection
 // (`idle-close-on-response`), so a POST at that moment is not lost either. Cost: linear in the
@@ -273,8 +273,9 @@ class HaproxyRenderer {
     }
 
     void pass_on(bool tls, const HaproxyPort& facts) {
-        rule(fmt::format("http-request disable-l7-retry unless {{ method {} }}",
-                         fmt::join(repeatable_methods, " ")));
+        // HAProxy cannot tell a closed idle connection from one that the node has closed because
+        // the backend is frozen. That backend may still carry out a PUT or DELETE.
+        rule("http-request disable-l7-retry unless { method GET HEAD OPTIONS PROPFIND }");
         if (tls) write_haproxy_without_hsts(text_, plain_domains_);
         write_haproxy_default_headers(text_, tls, facts.own_headers);
         rule("use_backend %[var(txn.scrimp_to)]");

@@ -146,6 +146,7 @@ struct StatCounts {
     std::uint64_t client_errors = 0;
     std::uint64_t bytes = 0;
     std::uint64_t pages = 0;
+    std::uint64_t upgrades = 0;
 };
 
 StatCounts counts_of(const StatLine& line, bool is_backend) {
@@ -155,7 +156,8 @@ StatCounts counts_of(const StatLine& line, bool is_backend) {
                       .errors = line.count("hrsp_5xx"),
                       .client_errors = line.count("hrsp_4xx"),
                       .bytes = line.count("bout"),
-                      .pages = line.count("hrsp_1xx") + line.count("hrsp_2xx")};
+                      .pages = line.count("hrsp_1xx") + line.count("hrsp_2xx"),
+                      .upgrades = line.count("hrsp_1xx")};
     if (is_backend) {
         if (line.text("mode") == "tcp") counts.errors = line.count("econ");
         return counts;
@@ -181,6 +183,7 @@ service::RequestOutcomes outcomes_between(const StatCounts& had, StatCounts& cou
     service::RequestOutcomes outcomes{more(counts.answers, had.answers), more(errors, broken),
                                       broken};
     outcomes.pages = more(counts.pages, had.pages);
+    outcomes.upgrades = more(counts.upgrades, had.upgrades);
     const bool none_ended = outcomes.answered + errors == 0;
     counts.is_waiting = none_ended && begun > 0;
     if (none_ended && had.is_waiting) outcomes.unanswered = 1;

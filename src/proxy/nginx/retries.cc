@@ -100,10 +100,10 @@ void write_retry_maps(Text& text, const service::RoutingTable& table,
     write_nginx_variable(text, "scrimp_give_up_in", nginx_unavailable_location({}));
     write_nginx_variable(text, "scrimp_detours", "");
     text.line("# The location in which a failed request goes on.");
-    // An example of the source is "A : B|1|@scrimp_retries|0 : 0|502 : 502|GET 0 : 9".
-    // A colon stands before each retry.
+    // An example of the source is "A : B|1|@scrimp_retries|0 : 0|0.000 : 0.004s|502 : 502|GET 0 :
+    // 9". A colon stands before each retry.
     text.open(R"(map "$upstream_addr|$scrimp_has_replicas|$scrimp_retry_in|)"
-              R"($upstream_bytes_received|$upstream_status|)"
+              R"($upstream_bytes_received|${upstream_response_time}s|$upstream_status|)"
               R"($request_method $upstream_bytes_sent$scrimp_detours" $scrimp_on_failure)");
     text.line("volatile;");
     text.line("default $scrimp_retry_in;");
@@ -113,10 +113,13 @@ void write_retry_maps(Text& text, const service::RoutingTable& table,
         text.line(fmt::format("\"~{}\" {};", pattern, location));
     };
     const std::string methods = fmt::format("{}", fmt::join(repeatable_methods, "|"));
-    rule("The backend has received the request, and has timed out.", "504[|].* [1-9][0-9]*:*$",
+    rule("The backend has received the request, and has timed out.", "504[|][^|]* [1-9][0-9]*:*$",
          "$scrimp_give_up_in");
     rule("The application has begun a response to a request that may have had an effect.",
-         R"(^(?:[^|]*[|]){3}[^|]*[1-9][^|]*[|][^|]*[|](?!GET |HEAD ))", "$scrimp_give_up_in");
+         R"(^(?:[^|]*[|]){3}[^|]*[1-9](?:[^|]*[|]){3}(?!GET |HEAD ))", "$scrimp_give_up_in");
+    rule("The backend has had a write for a second or more, and may still carry it out.",
+         "[1-9][0-9]*[.][0-9]+s[|][^|]*[|](?:PUT|DELETE) (?:.* )?[1-9][0-9]*:*$",
+         "$scrimp_give_up_in");
     rule("The retry went to the same dying or hung backend, although there is another one.",
          R"(^([^ ]+) : \1[|]1[|].*[|](?:GET|HEAD) )", "$scrimp_retry_in");
     rule("The only backend has refused a new connection too.",

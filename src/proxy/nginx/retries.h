@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "service/routing/routing_table.h"
 
@@ -70,8 +71,7 @@ void write_retry_exceptions(Text& text, std::string_view give_up_in, std::size_t
 inline constexpr std::string_view nginx_long_lived_suffix = "+long";
 /// Each upstream costs nginx about 10 kB, so a large table does without these.
 [[nodiscard]] inline bool separates_long_lived(const service::RoutingTable& table) {
-    constexpr std::size_t routes_max = 500;
-    return table.routes.size() <= routes_max;
+    return table.routes.size() <= marked_routes_max;
 }
 [[nodiscard]] std::string nginx_long_lived_target(std::string_view to);
 void write_long_lived_upstream(Text& text, const RenderOptions& options, std::string_view name,

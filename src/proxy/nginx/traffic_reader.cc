@@ -53,6 +53,14 @@ bool is_backend_address(std::string_view address) {
            !address.starts_with("scrimp-");
 }
 
+/// `status` is the backend's, or 0 if it has sent none. A WebSocket can write at any time. The
+/// application has rejected a request with a status of 4xx, such as a scanner's POST.
+bool may_have_written(std::string_view method, unsigned status) {
+    if (status == 101) return true;
+    const bool is_rejected = status >= 400 && status < 499;
+    return method != "GET" && method != "HEAD" && method != "OPTIONS" && !is_rejected;
+}
+
 /// `source` is $upstream_cache_status. Errors and the copies in an outage do not show whether the
 /// site's pages can be cached.
 CacheOutcome cache_outcome_of(std::string_view status, std::string_view source,
@@ -93,8 +101,10 @@ class NginxTrafficReader final : public TrafficReader {
             const std::string_view attempt = take_attempt(statuses);
             if (!is_backend_address(endpoint)) continue;
             traffic.add(now, site, endpoint, served_with(scale, attempt, latency));
-            traffic.observe(now, site, endpoint,
-                            outcome_of_status(number_of<unsigned>(attempt).value_or(0)));
+            const unsigned code = number_of<unsigned>(attempt).value_or(0);
+            service::RequestOutcomes outcomes = outcome_of_status(code);
+            outcomes.may_have_written = may_have_written(method, code);
+            traffic.observe(now, site, endpoint, outcomes);
         }
         if (cache == nginx_origin_word) return;
         ServedRequests served = served_with(scale, status, latency);
@@ -114,7 +124,8 @@ class NginxTrafficReader final : public TrafficReader {
 TrafficSource nginx_traffic() {
     return {.make_reader = [] { return std::unique_ptr<TrafficReader>(new NginxTrafficReader); },
             .names = nginx_upstream_names,
-            .is_default = true};
+            .is_default = true,
+            .reports_writes = true};
 }
 
 }  // namespace scrimp::proxy

@@ -32,17 +32,20 @@ constexpr std::size_t lines_in_turn = 1024;
 
 /// With a queue of so many lines, as systemd sets it, lines are read in groups: to wake up for each
 /// of them would cost ten times what it costs to count it.
-constexpr int long_queue = 256;
+constexpr std::size_t long_queue = 256;
 constexpr Duration pause_with_long_queue = std::chrono::milliseconds{100};
 /// The kernel's buffer has room for 250 lines, and a line comes for each request.
 constexpr Duration pause_with_udp = std::chrono::milliseconds{10};
 /// Between two looks whether a sample is still enough. Few lines may come meanwhile.
 constexpr Duration pause_between_looks = std::chrono::seconds{1};
 
-Duration pause_between_readings() {
-    int longest = 0;
+/// The proxy notices a changed link within this time.
+constexpr Duration link_delay = std::chrono::milliseconds{1200};
+
+std::size_t datagram_queue_length() {
+    std::size_t longest = 10;  // The kernel's default.
     std::ifstream("/proc/sys/net/unix/max_dgram_qlen") >> longest;
-    return longest >= long_queue ? pause_with_long_queue : Duration::zero();
+    return longest;
 }
 
 /// Whether a process has a socket at `where`.
@@ -87,7 +90,11 @@ Result<void> TrafficDriver::listen(const std::string& where) {
     if (::chmod(where.c_str(), socket_mode) != 0) {
         return fail(where + ": " + std::strerror(errno));
     }
-    pause_ = pause_between_readings();
+    const std::size_t queue = datagram_queue_length();
+    pause_ = queue >= long_queue ? pause_with_long_queue : Duration::zero();
+    // The sender's buffer is full after a little more than that.
+    queue_max_ = std::min<std::size_t>(queue, proxy::told_each_max);
+    complete_since_ = now() + link_delay;
     return set_link();
 }
 
@@ -131,11 +138,13 @@ void TrafficDriver::read_lines() {
 }
 
 void TrafficDriver::follow_volume(std::size_t lines) {
+    has_lines_ = has_lines_ || lines > 0;
+    if (lines >= queue_max_) complete_since_ = std::max(complete_since_, now());
     volume_.add(now(), lines);
     if (volume_.is_high() == is_sample_) return;
     is_sample_ = !is_sample_;
     // If it fails, the proxy goes on as before: each line says for how many requests it stands.
-    static_cast<void>(set_link());
+    complete_since_ = set_link() ? now() + link_delay : never;
     if (is_sample_) look_.arm(now() + pause_between_looks);
 }
 
@@ -184,6 +193,7 @@ void TrafficDriver::ask_again() {
 
 void TrafficDriver::close() {
     if (!question_.empty() || path_.empty()) return;
+    complete_since_ = never;
     ::unlink(proxy::traffic_link_of(path_).c_str());
     ::unlink(path_.c_str());
 }

@@ -43,6 +43,12 @@ class TrafficDriver {
     /// way are read.
     void close();
 
+    /// Returns the time since which the proxy has reported every request that began, and no line
+    /// was lost. It is `never` unless the lines arrive at a Unix socket.
+    [[nodiscard]] Instant complete_since() const { return is_sample_ ? never : complete_since_; }
+    /// Whether any line has arrived, which proves that the proxy can reach the socket.
+    [[nodiscard]] bool has_lines() const { return has_lines_; }
+
   private:
     [[nodiscard]] Result<void> open(const boost::asio::generic::datagram_protocol::endpoint& where);
     /// Waits for the next line.
@@ -68,6 +74,9 @@ class TrafficDriver {
     Duration pause_{};  ///< Between two readings of lines.
     proxy::TrafficVolume volume_;
     bool is_sample_ = false;  ///< What the link says.
+    bool has_lines_ = false;
+    std::size_t queue_max_ = 0;  ///< If so many lines are waiting, further ones may have been lost.
+    Instant complete_since_ = never;
     std::unique_ptr<UnixRequest> asked_;
     DeadlineTimer timer_;
     DeadlineTimer look_;  ///< Armed while the link asks for a sample.

@@ -209,6 +209,24 @@ TcpInfo tcp_info_in(nlmsghdr* header) {
     return info;
 }
 
+OutgoingConnection connection_in(nlmsghdr* header) {
+    using std::chrono::milliseconds;
+    const auto* const message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+    const TcpInfo info = tcp_info_in(header);
+    OutgoingConnection connection{.inode = message->idiag_inode,
+                                  .user = message->idiag_uid,
+                                  .has_unread_data = message->idiag_rqueue > 0,
+                                  .bytes_received = info.bytes_received,
+                                  .since_sent = milliseconds(info.last_data_sent),
+                                  .since_received = milliseconds(info.last_data_recv),
+                                  .since_acknowledged = milliseconds(info.last_ack_recv),
+                                  .segments_sent = info.data_segs_out,
+                                  .has_server_closed = message->idiag_state == TCP_CLOSE_WAIT};
+    if (message->idiag_timer == 0 || message->idiag_timer == keepalive_timer)
+        connection.has_keepalive = message->idiag_timer == keepalive_timer;
+    return connection;
+}
+
 bool is_long_lived(const inet_diag_msg* message, const TcpInfo& info, LongLived sign) {
     constexpr std::uint32_t silent_milliseconds = 5000;
     if (info.bytes_received == 0) return false;  // The response has not begun.
@@ -301,27 +319,36 @@ Result<std::size_t> count_unix_connections(const std::string& path) {
 }
 
 Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to) {
-    using std::chrono::milliseconds;
     Request request = connections_request(to);
     request.body.idiag_ext = 1U << (INET_DIAG_INFO - 1);
     std::vector<OutgoingConnection> all;
     const auto take = [&](nlmsghdr* header) {
         const auto* const message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
-        if (!leads_to(*message, to) || message->idiag_inode == 0) return;
-        const TcpInfo info = tcp_info_in(header);
-        all.push_back({.inode = message->idiag_inode,
-                       .user = message->idiag_uid,
-                       .has_unread_data = message->idiag_rqueue > 0,
-                       .bytes_received = info.bytes_received,
-                       .since_sent = milliseconds(info.last_data_sent),
-                       .since_received = milliseconds(info.last_data_recv),
-                       .since_acknowledged = milliseconds(info.last_ack_recv),
-                       .segments_sent = info.data_segs_out,
-                       .has_server_closed = message->idiag_state == TCP_CLOSE_WAIT});
-        if (message->idiag_timer == 0 || message->idiag_timer == keepalive_timer)
-            all.back().has_keepalive = message->idiag_timer == keepalive_timer;
+        if (leads_to(*message, to) && message->idiag_inode != 0)
+            all.push_back(connection_in(header));
     };
     return for_each_socket(Socket(), request, take).map([&all] { return std::move(all); });
+}
+
+Result<void> visit_connections(
+    const std::function<void(const Endpoint&, const OutgoingConnection&)>& visit) {
+    const auto take = [&visit](nlmsghdr* header) {
+        const auto* const message = static_cast<const inet_diag_msg*>(NLMSG_DATA(header));
+        const ByteView ip = std::as_bytes(std::span(message->id.idiag_dst))
+                                .first(message->idiag_family == AF_INET ? 4 : 16);
+        const auto peer = endpoint_from_bytes(ip, ntohs(message->id.idiag_dport));
+        if (peer && message->idiag_inode != 0) visit(*peer, connection_in(header));
+    };
+    const Socket netlink;
+    for (const int family : {AF_INET, AF_INET6}) {
+        Request request = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
+        request.body.sdiag_family = static_cast<std::uint8_t>(family);
+        // A connection that is still being opened has not carried a request.
+        request.body.idiag_states = waiting_states & ~(1U << TCP_SYN_SENT);
+        request.body.idiag_ext = 1U << (INET_DIAG_INFO - 1);
+        if (auto listed = for_each_socket(netlink, request, take); !listed) return listed;
+    }
+    return {};
 }
 
 Result<std::vector<OutgoingConnection>> list_unix_connections(const std::string& path) {

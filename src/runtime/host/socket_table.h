@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -58,6 +59,9 @@ struct OutgoingConnection {
 };
 /// Returns the connections to `to` that a process still holds, including half-closed ones.
 [[nodiscard]] Result<std::vector<OutgoingConnection>> list_connections(const Endpoint& to);
+/// Calls `visit` with the peer of every TCP connection that a process still holds.
+[[nodiscard]] Result<void> visit_connections(
+    const std::function<void(const Endpoint&, const OutgoingConnection&)>& visit);
 /// Returns the connections to the Unix socket at `path` that the server has accepted.
 [[nodiscard]] Result<std::vector<OutgoingConnection>> list_unix_connections(
     const std::string& path);

@@ -341,6 +341,13 @@ inline constexpr std::tuple option_rows = {
               "a path that `forward-auth` must deny to anonymous visitors, or `off`. The site is "
               "[closed](health.md#authentication-services) while the service allows that path; the "
               "default is the front page"},
+    OptionRow{option_key::shared_data, &Options::shared_data, codec::flag, option_role::tuning,
+              Since{9},
+              Applies(OptionScope::Backend, Protocols::All, Announced::Always, Directives::Shared),
+              Shown::All,
+              "the primary and the standby use the same data, or have none, so the site always "
+              "[fails back](health.md#failback) automatically",
+              "false"},
 };
 
 /// Calls `visit` with each row, in order.

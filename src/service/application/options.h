@@ -152,6 +152,8 @@ struct Options {
     std::optional<Duration> cache_lifetime{};
     /// The path at which `forward_auth` must reject an anonymous visitor, or auth_check_off.
     std::string auth_check{};
+    /// The primaries and the standbys use the same data. Like `standby`, no route has this option.
+    std::optional<bool> shared_data{};
     /// Not an option. A backend announces its TLS target here as NAME:PORT. In a route, this is the
     /// TLS server name, if it differs from the Host header (service/routing/trusted_targets.h).
     std::string tls_name{};
@@ -246,6 +248,7 @@ inline constexpr std::string_view underscore_headers = "underscore-headers";
 inline constexpr std::string_view cache = "cache";
 inline constexpr std::string_view cache_lifetime = "cache-lifetime";
 inline constexpr std::string_view auth_check = "auth-check";
+inline constexpr std::string_view shared_data = "shared-data";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

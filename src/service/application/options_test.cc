@@ -81,7 +81,7 @@ TEST(Options, are_written_as_they_are_read) {
                                    R"(,"spa":true,"standby":true,"concurrency-limit":20)"
                                    R"(,"backend-keepalive":false,"underscore-headers":true)"
                                    R"(,"cache":true,"cache-lifetime":"10s")"
-                                   R"(,"auth-check":"/admin")";
+                                   R"(,"auth-check":"/admin","shared-data":true)";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

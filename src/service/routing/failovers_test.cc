@@ -32,6 +32,8 @@ struct FailoverScene {
 
     Registry registry;
     Instant now{};
+    Instant complete_since = Instant::min();
+    bool is_standby_idle = true;
     std::map<std::string, Application> shops{{"primary", shop_with(Json::object())},
                                              {"second", shop_with(Json::object())},
                                              {"standby", shop_with({{"standby", true}})}};
@@ -57,12 +59,32 @@ struct FailoverScene {
     }
     void pass(Duration time) {
         const Instant until = now + time;
-        while (registry.next_deadline() <= until) {
-            now = std::max(now, registry.next_deadline());
-            registry.handle_deadline(now);
+        while (now < until) {
+            const Instant step = std::min<Instant>(now + 1s, until);
+            registry.handle_standby_check(
+                now, {complete_since,
+                      is_standby_idle ? registry.unproven_standbys() : std::set<Endpoint>()});
+            while (registry.next_deadline() <= step) {
+                now = std::max(now, registry.next_deadline());
+                registry.handle_deadline(now);
+            }
+            now = step;
         }
-        now = until;
     }
+    void write_to(const std::string& name) {
+        registry.handle_write(now, {shops.at(name).name.folded(), endpoint_of(name)});
+        pass(100ms);
+    }
+    /// The primary fails and returns.
+    void fail_over() {
+        begin();
+        hear("primary", failing);
+        hear("primary");
+    }
+    Result<std::size_t> fail_back() {
+        return registry.fail_back(now, shops.at("primary").name.text(), "");
+    }
+    [[nodiscard]] bool awaits_failback() const { return registry.statuses().at(0).awaits_failback; }
     /// Takes the records of another balancer, as they travel.
     void hear_peer(const FailoverScene& peer) {
         const auto metadata = encode_metadata(Role::LoadBalancer, {}, {.acknowledges = true});
@@ -301,6 +323,178 @@ TEST_F(Failover, is_adopted_by_a_new_balancer) {
     EXPECT_EQ(newcomer.serving(), "standby");
 }
 
+TEST_F(Failover, stays_on_a_standby_with_a_write_until_the_operator_fails_back) {
+    begin();
+    hear("primary", failing);
+    write_to("standby");
+    EXPECT_FALSE(fail_back()) << "the primary is down";
+    hear("primary");
+    pass(1h);
+    EXPECT_EQ(serving(), "standby");
+    EXPECT_TRUE(awaits_failback());
+    EXPECT_EQ(fail_back(), 1U);
+    write_to("standby");
+    EXPECT_EQ(serving(), "primary") << "a running request does not undo the command";
+
+    hear("primary", failing);
+    hear("primary");
+    pass(1min);
+    EXPECT_EQ(serving(), "primary") << "nothing was written this time";
+}
+
+TEST_F(Failover, stays_on_a_written_standby_that_fails_or_is_gone_or_after_a_drain) {
+    begin();
+    hear("primary", drained);
+    write_to("standby");
+    hear("primary");
+    EXPECT_EQ(serving(), "standby");
+    hear("standby", failing);
+    EXPECT_EQ(serving(), "standby");
+    hear("standby", {}, Change::Left);
+    pass(std::chrono::seconds{site_keep_seconds} + 1min);
+    EXPECT_EQ(serving(), "");
+    EXPECT_EQ(fail_back(), 1U);
+    EXPECT_EQ(serving(), "primary");
+}
+
+TEST_F(Failover, assumes_a_write_if_a_report_may_be_missing) {
+    fail_over();
+    complete_since = now;
+    pass(1h);
+    EXPECT_EQ(serving(), "standby");
+}
+
+TEST_F(Failover, assumes_a_write_on_a_tcp_site) {
+    for (auto& [name, shop] : shops) {
+        shop.protocol = Protocol::Tcp;
+        shop.listen_port = 5432;
+    }
+    fail_over();
+    pass(1h);
+    EXPECT_EQ(serving(), "standby");
+}
+
+TEST_F(Failover, assumes_a_write_after_a_restart) {
+    fail_over();
+    RoutingMemory memory;
+    ASSERT_TRUE(parse_snapshot(render_snapshot({}, registry.memory()), &memory));
+    FailoverScene restarted;
+    restarted.registry.restore(restarted.now, {}, memory);
+    restarted.begin();
+    EXPECT_EQ(restarted.serving(), "standby");
+}
+
+TEST_F(Failover, does_not_fail_back_while_a_request_runs_on_the_standby) {
+    is_standby_idle = false;
+    fail_over();
+    pass(1min);
+    EXPECT_FALSE(awaits_failback());
+    pass(failback_overdue);
+    EXPECT_EQ(serving(), "standby");
+    EXPECT_TRUE(awaits_failback());
+    is_standby_idle = true;
+    pass(1s);
+    EXPECT_EQ(serving(), "primary");
+    EXPECT_FALSE(awaits_failback());
+}
+
+TEST_F(Failover, undoes_a_failback_that_a_write_has_crossed_unless_the_primary_has_one) {
+    fail_over();
+    pass(1min);
+    ASSERT_EQ(serving(), "primary");
+    write_to("standby");
+    EXPECT_EQ(serving(), "standby");
+
+    FailoverScene other;
+    other.fail_over();
+    other.pass(1min);
+    other.write_to("primary");
+    other.write_to("standby");
+    EXPECT_EQ(other.serving(), "primary");
+}
+
+TEST_F(Failover, fails_back_despite_writes_if_the_data_is_shared) {
+    complete_since = never;
+    shops.at("standby") = shop_with({{"standby", true}, {"shared-data", true}});
+    fail_over();
+    write_to("standby");
+    EXPECT_FALSE(awaits_failback());
+    pass(1min);
+    EXPECT_EQ(serving(), "primary");
+    hear("primary", failing);
+    write_to("standby");
+    hear("primary");
+    hear("standby", {}, Change::Left);
+    EXPECT_EQ(serving(), "primary");
+}
+
+TEST_F(Failover, follows_the_data_when_the_roles_are_swapped) {
+    fail_over();
+    write_to("standby");
+    std::swap(shops.at("primary"), shops.at("standby"));
+    hear("primary");
+    hear("standby");
+    pass(1h);
+    EXPECT_EQ(serving(), "standby") << "it is the primary now";
+    EXPECT_FALSE(awaits_failback());
+}
+
+/// Both balancers use the standby, and the primary has just returned.
+struct TwoFailovers : Failover {
+    void SetUp() override {
+        exchange();
+        fail_over();
+        peer.fail_over();
+        exchange();
+    }
+    void exchange(Duration after = {}) {
+        pass(after);
+        peer.pass(after);
+        for (int round = 0; round < 2; ++round) {
+            hear_peer(peer);
+            peer.hear_peer(*this);
+        }
+    }
+    [[nodiscard]] std::string both() const { return serving() + " " + peer.serving(); }
+
+    FailoverScene peer;
+};
+
+TEST_F(TwoFailovers, fail_back_only_when_both_agree) {
+    peer.is_standby_idle = false;
+    exchange(5min);
+    EXPECT_EQ(both(), "standby standby");
+    peer.is_standby_idle = true;
+    exchange(1s);
+    EXPECT_EQ(both(), "primary primary");
+}
+
+TEST_F(TwoFailovers, stay_after_a_write_through_one_and_follow_the_command_on_the_other) {
+    peer.write_to("standby");
+    exchange(5min);
+    EXPECT_EQ(both(), "standby standby");
+    EXPECT_TRUE(awaits_failback());
+    ASSERT_TRUE(fail_back());
+    exchange();
+    peer.write_to("standby");
+    exchange();
+    EXPECT_EQ(both(), "primary primary");
+}
+
+TEST_F(TwoFailovers, assume_a_write_through_a_balancer_whose_node_is_gone) {
+    const auto metadata = encode_metadata(Role::LoadBalancer, {}, {.acknowledges = true});
+    registry.handle_event(now, event_of(Change::Failed, "peer", "10.0.0.9", metadata->bytes));
+    pass(1h);
+    EXPECT_EQ(serving(), "standby");
+}
+
+TEST_F(TwoFailovers, ignore_the_hold_of_a_balancer_that_has_missed_the_command) {
+    peer.write_to("standby");
+    ASSERT_TRUE(fail_back());
+    exchange(5min);
+    EXPECT_EQ(both(), "primary primary");
+}
+
 TEST(StandbyAnnouncement, is_unreadable_for_earlier_balancers) {
     const Application standby = shop_with({{"standby", true}});
     const Json announced = application_json(standby);
@@ -396,10 +590,22 @@ TEST_F(Overload, does_not_prefer_a_slow_backend_to_one_that_may_be_slow_too) {
 
 TEST_F(Overload, gives_up_the_requests_of_a_hung_backend_only_for_a_healthy_sibling) {
     hear("second", late);
-    EXPECT_EQ(hung_upstreams(registry.statuses()), std::set{endpoint_of("second")});
+    EXPECT_EQ(hung_upstreams(registry.statuses()),
+              (std::map<Endpoint, Instant>{{endpoint_of("second"), Instant()}}));
     hear("primary", late);
     EXPECT_EQ(serving(), "standby");
     EXPECT_TRUE(hung_upstreams(registry.statuses()).empty());
+}
+
+TEST_F(Overload, gives_the_requests_of_a_backend_that_fails_only_a_probe_more_time) {
+    const Instant found = now;
+    registry.set_outliers(now,
+                          {{{shops.at("second").name.folded(), endpoint_of("second")},
+                            {.condition = {Availability::Unavailable, std::string(reason::timeout)},
+                             .since = found}}});
+    pass(1s);
+    EXPECT_EQ(hung_upstreams(registry.statuses()).at(endpoint_of("second")),
+              found + outlier_release_delay);
 }
 
 TEST_F(Overload, removes_a_hung_backend_and_a_failing_one_at_once) {

@@ -34,6 +34,10 @@ bool is_recent(Instant now, Instant at) {
     return at > now - evidence_keep;
 }
 
+bool is_hanging(const std::optional<ProbeFailure>& fault) {
+    return fault && fault->reason.starts_with(reason::timeout);
+}
+
 }  // namespace
 
 ProbeUpstream probe_of(const UpstreamStatus& status) {
@@ -44,11 +48,12 @@ ProbeUpstream probe_of(const UpstreamStatus& status) {
     const bool is_direct = !application.options->proxy_protocol.value_or(false);
     const bool is_http = !is_stream(application.protocol) && !is_grpc(application.protocol);
     // A standby in reserve gets no requests, not even ours.
-    const bool may_request = is_http && !(status.is_reserve && is_standby(*status.application));
+    const bool is_reserve = status.is_reserve && is_standby(*status.application);
+    const bool may_request = is_http && !is_reserve && allows_unasked_request(application);
     return {.instance = {application.name.folded(), status.endpoint},
             .host = std::move(host),
             .with_handshake = is_direct && speaks_tls(application.protocol),
-            .path = is_direct && may_request && allows_unasked_request(application) ? "/" : "",
+            .path = is_direct && may_request ? "/" : "",
             .application = application};
 }
 
@@ -73,8 +78,13 @@ void Outliers::set_ejection(Instant now, bool is_on) {
 
 void Outliers::set_upstreams(Instant now, std::span<const UpstreamStatus> statuses) {
     Upstreams before = std::exchange(upstreams_, {});
+    const std::set<InstanceKey> rejected = std::exchange(rejecting_, {});
     Instant next_first = now;
     for (const UpstreamStatus& status : statuses) {
+        if (!rejected.empty()) {
+            InstanceKey instance(status.application->name.folded(), status.endpoint);
+            if (rejected.contains(instance)) rejecting_.insert(std::move(instance));
+        }
         const bool serves = (status.in_rotation || status.is_reserve) &&
                             status.condition.state == Availability::Healthy;
         if (status.routed == nullptr || !(serves || status.is_outlier)) continue;
@@ -104,11 +114,18 @@ void Outliers::set_upstreams(Instant now, std::span<const UpstreamStatus> status
 
 void Outliers::handle_requests(Instant now, const InstanceKey& instance,
                                const RequestOutcomes& outcomes) {
+    if (outcomes.pages > 0) rejecting_.erase(instance);
     const auto known = upstreams_.find(instance);
     if (known == upstreams_.end()) return;
     Watched& watched = known->second;
     if (outcomes.failed > 0) watched.failed_at = now;
-    if (outcomes.answered > 0) {
+    const bool has_response = outcomes.answered > outcomes.upgrades;
+    // A WebSocket is reported when it ends, which its client can cause on a frozen backend.
+    if (has_response || (outcomes.answered > 0 && !is_hanging(watched.fault))) {
+        // The backend was only busy, so its other requests get more time (hung_upstreams()).
+        if (const auto found = findings_.find(instance);
+            found != findings_.end() && is_hanging(watched.fault))
+            found->second.since = now;
         watched.answered_at = now;
         watched.streak = {};
         if (!watched.fault || watched.out_until != Instant::min()) return;
@@ -140,9 +157,9 @@ void Outliers::handle_deadline(Instant now) {
         }
         const RequestOutcomes& sum = watched.streak.outcomes;
         ProbeUpstream probe = watched.probe;
-        if (!is_compared && sum.unanswered == 0 && sum.failed < failures_for_request) {
-            probe.path.clear();
-        }
+        const bool needs_request =
+            is_compared || sum.unanswered > 0 || sum.failed >= failures_for_request;
+        if (!needs_request || has_rejected(probe.instance)) probe.path.clear();
         watched.is_probed = true;
         watched.probed_at = now;
         ++running_;
@@ -162,9 +179,7 @@ std::optional<ProbeFailure> Outliers::fault_of(Instant now, Watched& watched,
     if (watched.answered_at >= watched.probed_at) return std::nullopt;
     if (failure && failure->step != ProbeStep::Answer) return failure;
     const RequestOutcomes& sum = watched.streak.outcomes;
-    if (failure && failure->reason.starts_with(reason::timeout)) {
-        return watched.streak.is_empty() ? std::nullopt : failure;
-    }
+    if (is_hanging(failure)) return watched.streak.is_empty() ? std::nullopt : failure;
     if (sum.failed < outlier_failures) return std::nullopt;
     if (failure) return failure;
     const bool was_out = watched.out_until != Instant::min();
@@ -210,13 +225,15 @@ void Outliers::handle_probed(Instant now, const ProbeUpstream& probe,
 /// A page that is slow everywhere makes no outlier, so siblings get the same request first.
 bool Outliers::has_answering_sibling(Instant now, const Watched& watched) {
     const bool needs_proof = watched.fault->step == ProbeStep::Answer;
-    const bool hangs = watched.fault->reason.starts_with(reason::timeout);
+    const bool hangs = is_hanging(watched.fault);
     const auto pool = pool_of(watched.probe.instance.first);
     const bool any = std::ranges::any_of(pool, [&](const auto& each) {
         const Watched& sibling = each.second;
         if (sibling.fault) return false;
         if (!needs_proof) return sibling.is_reached;
-        return is_recent(now, sibling.passed_at) || (!hangs && is_recent(now, sibling.answered_at));
+        const bool trusts_visitors = !hangs || has_rejected(each.first);
+        return is_recent(now, sibling.passed_at) ||
+               (trusts_visitors && is_recent(now, sibling.answered_at));
     });
     if (any || !needs_proof || !ejects_) return any;
     std::size_t compared = 0;

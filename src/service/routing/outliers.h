@@ -5,7 +5,8 @@
 //   the probe fails, or all its requests do while those of a sibling succeed ─► an outlier
 //
 // A request that times out or that its client abandons only leads to a probe: it may be a long
-// poll, a slow page, or deliberate. An upstream that serves is never probed again.
+// poll, a slow page, or deliberate. An upstream that serves is never probed again. A probe requests
+// only `/`, and not after a refusal, because an application may lock its owner out after many.
 //
 // An outlier loses its traffic only while a sibling answers, and never more than half of an
 // application's upstreams do. One that cannot be connected to is back with the first probe that
@@ -32,10 +33,12 @@ namespace scrimp::service {
 struct RequestOutcomes {
     std::uint64_t answered = 0;  ///< With a status below 500.
     std::uint64_t failed = 0;
-    std::uint64_t unanswered = 0;  ///< Timed out, abandoned by the client, or still waiting.
-    bool is_sample = false;        ///< The proxy reports each failure, and few of the others.
-    std::uint64_t pages = 0;       ///< Those of `answered` that are neither redirects nor errors.
-    bool has_early_hints = false;  ///< The proxy has taken status 103 for the final one.
+    std::uint64_t unanswered = 0;   ///< Timed out, abandoned by the client, or still waiting.
+    bool is_sample = false;         ///< The proxy reports each failure, and few of the others.
+    std::uint64_t pages = 0;        ///< Those of `answered` that are neither redirects nor errors.
+    std::uint64_t upgrades = 0;     ///< Those of `answered` with status 101.
+    bool may_have_written = false;  ///< Only reported if TrafficSource::reports_writes.
+    bool has_early_hints = false;   ///< The proxy has taken status 103 for the final one.
 };
 
 enum class ProbeStep : std::uint8_t { Connection, Handshake, Answer };
@@ -71,6 +74,11 @@ class Outliers {
     void handle_requests(Instant now, const InstanceKey& instance, const RequestOutcomes& outcomes);
     void handle_probed(Instant now, const ProbeUpstream& probe,
                        const std::optional<ProbeFailure>& failure);
+    /// The upstream has rejected a probe's GET. It gets no further one until a visitor gets a page.
+    void handle_rejection(const InstanceKey& instance) { rejecting_.insert(instance); }
+    [[nodiscard]] bool has_rejected(const InstanceKey& instance) const {
+        return rejecting_.contains(instance);
+    }
     void handle_deadline(Instant now);
     [[nodiscard]] std::optional<ProbeUpstream> poll_action() { return probes_.take(); }
     [[nodiscard]] Instant next_deadline() const;
@@ -116,6 +124,7 @@ class Outliers {
 
     Upstreams upstreams_;
     std::set<std::pair<Instant, InstanceKey>> due_;
+    std::set<InstanceKey> rejecting_;
     OutlierFindings findings_;
     ActionQueue<ProbeUpstream> probes_;
     std::size_t running_ = 0;

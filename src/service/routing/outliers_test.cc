@@ -118,6 +118,47 @@ TEST_F(OutliersOfShop, a_page_that_is_slow_everywhere_takes_out_nobody) {
     EXPECT_EQ(state(2), "well");
 }
 
+TEST_F(OutliersOfShop, a_backend_that_has_rejected_a_probe_gets_no_further_request) {
+    serve(2);
+    outliers.handle_rejection(key(1));
+    serve(2);
+    visit(1, {.unanswered = 1});
+    pass(5min);
+    EXPECT_EQ(requests, 0);
+    faults = {{key(2), hangs}};
+    visit(1, {.answered = 1});
+    visit(2, {.unanswered = 1});
+    pass(3s);
+    EXPECT_EQ(state(2), "out") << "visitors show that the sibling works";
+}
+
+TEST_F(OutliersOfShop, a_late_response_shows_that_a_backend_was_only_busy) {
+    serve(2);
+    faults = {{key(2), hangs}};
+    visit(2, {.unanswered = 1});
+    pass(10s);
+    const Instant found = outliers.findings().at(key(2)).since;
+    visit(2, {.answered = 1, .upgrades = 1});
+    EXPECT_EQ(outliers.findings().at(key(2)).since, found) << "a client has closed its WebSocket";
+    visit(2, {.answered = 1});
+    EXPECT_GT(outliers.findings().at(key(2)).since, found);
+    pass(30s);
+    EXPECT_EQ(state(2), "well");
+}
+
+TEST(ProbeOf, never_requests_the_path_of_a_site) {
+    const auto path_for = [](const Options& options) {
+        const Application hook{.name = *Name::parse("hook"),
+                               .domains = {*Domain::parse("hook.example")},
+                               .options = SharedOptions(options)};
+        return probe_of({.application = &hook, .routed = &hook}).path;
+    };
+    Options options{.paths = {"/deploy"}};
+    EXPECT_EQ(path_for(options), "/");
+    options.strip_prefix = true;
+    EXPECT_EQ(path_for(options), "");
+}
+
 TEST_F(OutliersOfShop, failing_requests_count_only_if_those_of_a_sibling_succeed) {
     serve(3);
     for (const int backend : {1, 2, 3}) visit(backend, {.failed = 9});

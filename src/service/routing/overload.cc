@@ -66,7 +66,7 @@ std::vector<ProbeUpstream> overload_probes(std::span<const UpstreamStatus> statu
     return probes;
 }
 
-std::set<Endpoint> hung_upstreams(std::span<const UpstreamStatus> statuses) {
+std::map<Endpoint, Instant> hung_upstreams(std::span<const UpstreamStatus> statuses) {
     const auto is_hung = [](const UpstreamStatus& each) {
         return !each.in_rotation && !each.is_reserve && each.routed != nullptr &&
                has_requests(*each.routed) && each.condition.reason.starts_with(reason::timeout);
@@ -77,9 +77,11 @@ std::set<Endpoint> hung_upstreams(std::span<const UpstreamStatus> statuses) {
         if (each.in_rotation && each.condition.state == Availability::Healthy)
             served.insert(each.routed);
     }
-    std::set<Endpoint> hung;
+    std::map<Endpoint, Instant> hung;
     for (const UpstreamStatus& each : statuses) {
-        if (is_hung(each) && served.contains(each.routed)) hung.insert(each.endpoint);
+        if (!is_hung(each) || !served.contains(each.routed)) continue;
+        Instant& from = hung[each.endpoint];
+        if (each.is_outlier) from = std::max(from, each.since + outlier_release_delay);
     }
     for (const UpstreamStatus& each : statuses) {
         if (each.in_rotation) hung.erase(each.endpoint);

@@ -18,6 +18,10 @@ namespace scrimp::service {
 /// this long, so that it can complete a request.
 inline constexpr Duration slow_proof_time = std::chrono::seconds{5};
 
+/// A backend that fails only a probe may have a single worker, which is busy with a long request.
+/// That request gets this much more time before the backend's connections are closed.
+inline constexpr Duration outlier_release_delay = std::chrono::seconds{90};
+
 [[nodiscard]] bool has_timed_out(const Condition& announced);
 
 class SlowUpstreams {
@@ -42,7 +46,8 @@ class SlowUpstreams {
 [[nodiscard]] std::vector<ProbeUpstream> overload_probes(std::span<const UpstreamStatus> statuses);
 
 /// Returns the HTTP upstreams that were removed because they do not respond, and whose requests
-/// another upstream of the same group can take over.
-[[nodiscard]] std::set<Endpoint> hung_upstreams(std::span<const UpstreamStatus> statuses);
+/// another upstream of the same group can take over. Each has the time from which its connections
+/// may be closed.
+[[nodiscard]] std::map<Endpoint, Instant> hung_upstreams(std::span<const UpstreamStatus> statuses);
 
 }  // namespace scrimp::service

@@ -173,6 +173,14 @@ class Registry {
     /// Likewise its records of applications with a standby.
     void handle_failovers(Instant now, const std::string& balancer,
                           std::vector<FailoverRecord> records);
+    /// These three call the functions of Failovers. The first returns true if next_deadline() has
+    /// changed.
+    bool handle_write(Instant now, const InstanceKey& instance);
+    void handle_standby_check(Instant now, const StandbyCheck& check);
+    [[nodiscard]] std::set<Endpoint> unproven_standbys() const;
+    /// Returns `subject` (is_called()) to its primaries, and the number of its applications with a
+    /// standby. `member` must be allowed to announce them; an empty name is this balancer's.
+    Result<std::size_t> fail_back(Instant now, std::string_view subject, const std::string& member);
     /// Whether `balancer` may announce all that the maintenance takes out of service.
     [[nodiscard]] bool may_take_out(const std::string& balancer, const MaintenanceTarget& target);
     /// Our own node leaves the cluster and rejoins. All members count as remembered, as after

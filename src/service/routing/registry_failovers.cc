@@ -45,6 +45,39 @@ void Registry::handle_failovers(Instant now, const std::string& balancer,
     if (state.failovers.handle_peer(now, balancer, records)) state.schedule_rebuild(now);
 }
 
+bool Registry::handle_write(Instant now, const InstanceKey& instance) {
+    if (!state_->failovers.handle_write(instance)) return false;
+    advance(state_->latest, now);
+    state_->schedule_rebuild(now);
+    return true;
+}
+
+void Registry::handle_standby_check(Instant now, const StandbyCheck& check) {
+    advance(state_->latest, now);
+    if (state_->failovers.handle_check(now, check)) state_->schedule_rebuild(now);
+}
+
+std::set<Endpoint> Registry::unproven_standbys() const {
+    return state_->failovers.unproven_standbys();
+}
+
+Result<std::size_t> Registry::fail_back(Instant now, std::string_view subject,
+                                        const std::string& member) {
+    State& state = *state_;
+    advance(state.latest, now);
+    if (state.rebuild_at != never) state.rebuild();
+    const auto matches = [subject](const FailoverRecord& each) {
+        return is_called(each.place, subject);
+    };
+    for (const FailoverRecord& each : state.failovers.records()) {
+        if (matches(each) && !member.empty() && !state.may_announce(member, each.place))
+            return fail("this node is not allowed to serve the site");
+    }
+    Result<std::size_t> found = state.failovers.fail_back(matches);
+    state.rebuild();
+    return found;
+}
+
 bool Registry::may_be_restarting(const std::string& member_name) const {
     const auto known = state_->backends.find(member_name);
     if (known == state_->backends.end()) return false;

@@ -417,7 +417,7 @@ void Registry::State::collect_application(const std::string& name, const Announc
         prospect_of(counts, seen, backend.confirmed, history.config().ejects_outliers);
     fitness.is_restarting = prospect == Prospect::Restarting;
     build.candidates.push_back(
-        {routed, &name, prospect, fitness.damped, endpoint.ip != backend.endpoint.ip});
+        {routed, &name, prospect, fitness.damped, endpoint.ip != backend.endpoint.ip, endpoint});
     fitness.can_hold =
         is_deploying(counts) && policy.holds_requests && can_hold_requests(application);
     build.builder.add({routed, &member, endpoint, fitness});

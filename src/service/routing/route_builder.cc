@@ -204,7 +204,7 @@ SharedOptions voted_options(const Share& share) {
     const std::vector<std::string>& paths = share.application.options->paths;
     const auto agrees = [&](const Claim& claim) { return claim.application->options == first; };
     if (std::ranges::all_of(share.claims, agrees) && first->paths == paths && !first->standby &&
-        first->tls_name.empty())
+        !first->shared_data && first->tls_name.empty())
         return first;
     const auto rank_of = [](const Claim& claim) {
         return std::pair(!is_standby(*claim.application) && !claim.only_guards, is_settled(claim));
@@ -216,6 +216,7 @@ SharedOptions voted_options(const Share& share) {
         Options options = *claim.application->options;
         options.application_host.clear();  // It is in the endpoints.
         options.standby.reset();
+        options.shared_data.reset();
         has_tls_name |= !std::exchange(options.tls_name, {}).empty();
         options.paths = paths;
         votes[std::move(options)] += rank_of(claim) == voting_rank ? 1U : 0U;

@@ -141,7 +141,7 @@ TEST_F(CachedBlog, keeps_its_copies_in_an_outage_until_a_replacement_is_healthy)
 }
 
 TEST_F(CachedBlog, stays_with_its_failing_standby_until_the_primary_is_healthy) {
-    const Application standby = blog(8080, {.standby = true, .cache = true});
+    const Application standby = blog(8080, {.standby = true, .cache = true, .shared_data = true});
     ASSERT_EQ(announce({standby}, {}, "b2"), "kept");
     now_ += std::chrono::minutes{10};
     ASSERT_EQ(probe(reason::requests_fail), "new");
@@ -183,7 +183,9 @@ TEST_F(CachedBlog, gets_new_copies_when_a_backend_joins_or_is_drained_but_not_wh
 
 TEST_F(CachedBlog, gets_new_copies_at_each_switch_between_a_primary_and_its_standby) {
     registry_->set_rotation(now_, {.failback_delay = {}});
-    EXPECT_EQ(announce({blog(8080, {.standby = true, .cache = true})}, {}, "b2"), "kept");
+    EXPECT_EQ(
+        announce({blog(8080, {.standby = true, .cache = true, .shared_data = true})}, {}, "b2"),
+        "kept");
     for (int round = 0; round < 2; ++round) {
         now_ += std::chrono::minutes{10};
         EXPECT_EQ(announce({blog()}, unhealthy_), "new");

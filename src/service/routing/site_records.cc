@@ -98,6 +98,9 @@ static void visit_fields(StructFields& json, FailoverRecord& record) {
     record.primary_member = printable_message(record.primary_member);
     json.optional("switches", record.switches);
     json.optional("needs-standby", record.needs_standby);
+    json.unless_empty("holds", record.holds);
+    json.unless_empty("agrees-at", record.agrees_at);
+    json.unless_empty("shared", record.is_shared);
     json.optional("standby-member", record.standby_member);
     json.optional("primary-member", record.primary_member);
     Json guards = Json::array();

@@ -10,6 +10,7 @@
 //                "writer":"9f86d081","version":179…,"replaces":[{"writer":"6030","version":1}],
 //                "source":"set","complete":true,"earlier":[{"digest":"4413…","by":"set"}]}],
 //    "failovers":[{"name":"shop",…,"switches":3,"needs-standby":true,"standby-member":"b2",
+//                  "holds":1,"agrees-at":3,"shared":true,
 //                  "primary-member":"b1","guards":[{"name":"shop",…,"allow":["10.0.0.0/8"]}]}],
 //    "holders":[{"name":"shop",…,"since":1790000000}]}
 //

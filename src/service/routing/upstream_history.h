@@ -209,6 +209,7 @@ struct UpstreamStatus {
     bool is_outlier = false;        ///< The condition is one of OutlierFindings.
     bool is_reserve = false;        ///< See Fitness::is_reserve.
     std::string missing_standby{};  ///< The member that was the application's standby, and is gone.
+    bool awaits_failback = false;   ///< The application's standby may have newer data.
 
     [[nodiscard]] const Application& shown() const { return routed ? *routed : *application; }
 };

@@ -81,7 +81,7 @@ def account(failures, dead, proxy, since, saw, unannounced=None):
     idempotent, causes, unaccounted = [], {}, []
     for failure in failures:
         why = next((why for cause in CAUSES[proxy.generator] if (why := cause(failure, evidence))), None)
-        if why and (isinstance(why, NotPromised) or not failure.idempotent):
+        if why and (isinstance(why, NotPromised) or not _is_repeated(failure, proxy.generator)):
             causes[why] = causes.get(why, 0) + 1
         else:
             (idempotent if failure.idempotent else unaccounted).append(failure)
@@ -95,6 +95,13 @@ def _death(failure, evidence):
         return "WebSockets of hosts that died" if failure.kind == "talk" else \
             "in flight to hosts that died"
     return None
+
+
+def _is_repeated(failure, generator):
+    """A backend that was silent for a second may be frozen, and still carry out a PUT. HAProxy cannot
+    tell that case from others."""
+    return failure.idempotent and not (
+        failure.kind == "PUT" and (generator == "haproxy" or failure.seconds >= 1))
 
 
 def _end_of_old_worker(failure, evidence):

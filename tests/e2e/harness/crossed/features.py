@@ -129,14 +129,14 @@ class Targets(Feature):
 @feature
 class Standby(Feature):
     site = Site("standby", 8003, ("b1",))
-    options = ("standby",)
+    options = ("standby", "shared-data")
     has_spare = False
 
     def set_up(self) -> None:
         self.world.balancer.run("scrimplb set failback-delay 5s")
         super().set_up()
         start_application(self.world.machines["b2"], self.site)
-        self.serve_on("b2", "--standby")
+        self.serve_on("b2", "--standby --shared-data")
 
 
 @feature

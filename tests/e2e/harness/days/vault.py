@@ -106,7 +106,7 @@ class Vault:
                 lb.host.wait_for_old_workers()
 
     def _serve(self, machine: Machine) -> None:
-        role = ["--standby"] if machine is self._standby else []
+        role = ["--standby", "--shared-data"] if machine is self._standby else []
         self._in_files[machine.name] = 0
         self._world.terminal.run(machine.host, ["serve", VAULT.domain, str(VAULT.target), *role,
                                                 "--basic-auth", _credential(0)], False)

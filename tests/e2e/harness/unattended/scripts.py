@@ -62,6 +62,7 @@ def restart_node_of_active_standby(scene: Scene) -> None:
     scene.judge.watch(15)
     balancer.run("systemctl restart --no-block scrimplb")
     assert _backends_during(scene, BLOG, 15) == {balancer.name}, "the primary came back early"
+    balancer.run(f"scrimplb failback {BLOG.domain}")
     balancer.run(f"scrimplb unserve http://{BLOG.domain}; systemctl disable --now {BLOG.name}")
 
 
