@@ -193,7 +193,7 @@ TEST(NginxGenerator, claims_a_default_server_on_every_port_in_use_once) {
             .text;
     EXPECT_EQ(count(text, "listen 8443 ssl http2 default_server;"), 1u);
     EXPECT_EQ(count(text, "listen 443 ssl http2 default_server;"), 1u);
-    EXPECT_EQ(count(text, "_pass $scrimp_on_8443;"), 3u) << "also for pages and uploads";
+    EXPECT_EQ(count(text, "_pass $scrimp_on_8443;"), 4u) << "also for pages, uploads and writes";
     EXPECT_EQ(count(text, "$scrimp_first $scrimp_on_8443;"), 2u) << "streams and other uploads";
     EXPECT_NE(text.find("    server_name a.example;\n    server_name b.example;\n"),
               std::string::npos);
@@ -224,7 +224,7 @@ TEST(NginxGenerator, needs_no_more_maps_or_conditions_for_more_domains) {
     };
     const std::string one = text_for({"a.example"});
     const std::string three = text_for({"a.example", "b.example", "*.a.example"});
-    EXPECT_EQ(count(one, "\nmap "), 9U) << "each costs 2 ms of a reload";
+    EXPECT_EQ(count(one, "\nmap "), 14U) << "each costs 2 ms of a reload";
     EXPECT_EQ(count(three, "\nmap "), count(one, "\nmap "));
     EXPECT_EQ(count(three, " if ("), count(one, " if ("));
 }

@@ -144,7 +144,7 @@ TEST(VisitWatch, has_no_findings_and_no_late_visits_without_a_cache) {
 TEST(VisitWatch, reports_only_a_status_that_is_worse_than_before) {
     for (const auto& [before, after, is_failure] :
          {std::tuple(200, 500, true), std::tuple(200, 400, true), std::tuple(200, 404, true),
-          std::tuple(302, 403, true), std::tuple(404, 400, true), std::tuple(401, 502, true),
+          std::tuple(302, 403, true), std::tuple(404, 400, true), std::tuple(404, 502, true),
           std::tuple(404, 404, false), std::tuple(400, 400, false), std::tuple(500, 500, false),
           std::tuple(200, 401, false), std::tuple(200, 302, false), std::tuple(200, 429, false)}) {
         WatchedBackend backend;

@@ -81,6 +81,7 @@ TEST_F(RequestWatchTest, an_upload_runs_even_after_a_late_100_continue) {
 
 TEST_F(RequestWatchTest, a_session_ticket_is_not_a_response) {
     target.traffic = Traffic::Https;
+    connection.since_sent = {};
     receive(500);
     EXPECT_EQ(run(1min), running);
     EXPECT_EQ(run(1s, [this] { receive(20); }), stream);

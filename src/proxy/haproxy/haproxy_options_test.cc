@@ -167,7 +167,8 @@ TEST(HaproxyOptions, sends_requests_elsewhere) {
         route_with(options, Protocol::Http, "web", {"a.example", "b.example", "www.a.example"});
     const std::string text = rendered({std::move(route)});
     EXPECT_SAYS(text, "acl scrimp_namesake var(txn.scrimp_host) -m str www.a.example\n");
-    EXPECT_SAYS(text, "redirect code 308 location '/100%%' if { path,url_dec -m str '/it'\\''s' }");
+    EXPECT_SAYS(text, "redirect code 308 location '/100%%''%[pathq,");
+    EXPECT_SAYS(text, "]' if { path,url_dec -m str '/it'\\''s' }");
     EXPECT_SILENT(backend_of({.www = service::Www::Add}), "scrimp_namesake");
     // What a wildcard has may be another's by its name.
     EXPECT_SILENT(rendered({route_with({.www = service::Www::Add}, Protocol::Http, "web",
@@ -180,7 +181,7 @@ TEST(HaproxyOptions, bounds_bodies_and_times) {
                                          .connect_timeout = std::chrono::milliseconds{1500},
                                          .read_timeout = std::chrono::hours{2}});
     EXPECT_SAYS(text, "http-request deny deny_status 413 if { req.body_size gt 1024 }\n");
-    EXPECT_SILENT(text, "status 411");
+    EXPECT_SAYS(text, "filter lua.scrimp_body_limit 1024\n");
     EXPECT_SAYS(text, "    timeout connect 1500ms\n    timeout server 7200000ms\n");
     EXPECT_SAYS(text, "    timeout tunnel 7200000ms\n");
     EXPECT_SILENT(backend_of({.body_limit_bytes = 0}), "413");

@@ -119,7 +119,7 @@ TEST(NginxOwnServers, share_the_named_locations_of_paths_that_forward_alike) {
 TEST(NginxOwnServers, pass_down_no_guard_and_no_header_that_a_site_has_turned_off) {
     const std::string_view guarded = R"("forward-auth": {"application": "sso"})";
     EXPECT_EQ(count_in_site(guarded, "\n    auth_request "), 0U);
-    EXPECT_EQ(count_in_site(guarded, "\n        auth_request "), 7U);
+    EXPECT_EQ(count_in_site(guarded, "\n        auth_request "), 8U);
     EXPECT_EQ(count_in_site(R"("hsts": false)", "Strict-Transport-Security"), 0U);
 }
 

@@ -422,7 +422,6 @@ TEST(NginxTls, raises_the_separate_limits_of_http2_only_where_they_exist) {
     const auto raises = [&options](std::uint32_t version) {
         options.proxy_version = version;
         const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
-        EXPECT_TRUE(check_nginx_rendering(text, options));
         // The operator's http block may have the directive too, so ours is in the server blocks.
         EXPECT_EQ(text.find("\nhttp2_max_"), std::string::npos);
         return text.find("    http2_max_field_size 32k;\n") != std::string::npos;

@@ -40,7 +40,8 @@ TEST(VisitorRequest, spares_a_target_whose_root_is_the_sites_own_path) {
     EXPECT_FALSE(allows_unasked_request(open));
     EXPECT_TRUE(visitor_request(open, "test"));
     EXPECT_FALSE(visitor_request(
-        shop_with(R"({"paths": ["/hook"], "strip-prefix": true, "allow": ["10.0.0.1"]})"), "test"));
+        shop_with(R"({"paths": ["/hook"], "strip-prefix": true, "allow": ["10.0.0.1/32"]})"),
+        "test"));
     EXPECT_TRUE(allows_unasked_request(shop_with(R"({"paths": ["/hook"]})")));
 }
 
