@@ -60,11 +60,13 @@ class StatusOfAnyCluster : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(StatusOfAnyCluster, lists_each_site_once_and_as_up_exactly_if_it_answers) {
     service::model::Cluster cluster(GetParam());
+    std::string history;
     for (int step = 0; step < 40; ++step) {
-        cluster.step();
+        const service::model::Step next = cluster.random_step();
+        cluster.apply(next);
+        history += next.text() + "; ";
         for (const service::Registry* const registry : cluster.registries()) {
-            ASSERT_EQ(judged_sites(*registry), answering_sites(cluster, *registry))
-                << cluster.history();
+            ASSERT_EQ(judged_sites(*registry), answering_sites(cluster, *registry)) << history;
         }
     }
 }

@@ -82,16 +82,57 @@ bool has_strange_rule(const model::Cluster& cluster, std::size_t site) {
            });
 }
 
-void expect_due_answer(const model::Cluster& cluster, const std::string& host,
-                       const std::string& path) {
-    const std::string first = answer_of(*cluster.registries().front(), host, path);
-    ASSERT_EQ(answer_of(*cluster.registries().back(), host, path), first) << host << path;
+/// Returns an empty text if all balancers respond as the model expects.
+std::string disagreement_at(const model::Cluster& cluster, const std::string& host,
+                            const std::string& path) {
     const std::optional<std::size_t> site = site_at(cluster, host, path);
     const auto clients = site ? due_clients(cluster, *site) : std::nullopt;
-    if (first == "503" && (!clients || has_strange_rule(cluster, *site))) return;
-    ASSERT_TRUE(clients) << host << path << " is answered by " << first;
-    ASSERT_EQ(first, answer_text(&cluster.all_sites()[*site].application, *clients))
-        << host << path << ", site " << *site;
+    const std::string first = answer_of(*cluster.registries().front(), host, path);
+    const std::string last = answer_of(*cluster.registries().back(), host, path);
+    if (first != last) return fmt::format("{}{}: '{}' and '{}'", host, path, first, last);
+    if (first == "503" && (!clients || has_strange_rule(cluster, *site))) return "";
+    const std::string due =
+        clients ? answer_text(&cluster.all_sites()[*site].application, *clients) : "503";
+    return first == due ? "" : fmt::format("{}{}: '{}' instead of '{}'", host, path, first, due);
+}
+
+std::string disagreement(const model::Cluster& cluster) {
+    for (const char* host : {"a.example", "b.a.example", "c.b.a.example", "c.example"}) {
+        for (const char* path : {"/", "/x", "/x/y/1", "/z", "/other"}) {
+            if (std::string found = disagreement_at(cluster, host, path); !found.empty())
+                return found;
+        }
+    }
+    return "";
+}
+
+std::string disagreement_after(std::uint64_t seed, const std::vector<model::Step>& steps) {
+    model::Cluster cluster(seed);
+    for (const model::Step& step : steps) cluster.apply(step);
+    return disagreement(cluster);
+}
+
+/// Removes the steps and the announced sites that a disagreement does not need, and describes it.
+std::string shortest_story(std::uint64_t seed, std::vector<model::Step> steps) {
+    const auto try_instead = [&](const std::vector<model::Step>& fewer) {
+        if (disagreement_after(seed, fewer).empty()) return false;
+        steps = fewer;
+        return true;
+    };
+    for (bool has_shrunk = true; std::exchange(has_shrunk, false);) {
+        for (std::size_t at = steps.size(); at-- > 0;) {
+            for (std::size_t site = 0; site < model::sites; ++site) {
+                std::vector<model::Step> fewer = steps;
+                has_shrunk |= fewer[at].said.erase(site) > 0 && try_instead(fewer);
+            }
+            std::vector<model::Step> fewer = steps;
+            fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(at));
+            has_shrunk |= try_instead(fewer);
+        }
+    }
+    std::string story;
+    for (const model::Step& step : steps) story += step.text() + "; ";
+    return story + disagreement_after(seed, steps);
 }
 
 /// A test for each seed, so that processors can share them.
@@ -99,14 +140,10 @@ class ClosedPlacesOfAnyCluster : public testing::TestWithParam<std::uint64_t> {}
 
 TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
     model::Cluster cluster(GetParam());
-    for (int step = 0; step < 40; ++step) {
-        cluster.step();
-        for (const char* host : {"a.example", "b.a.example", "c.b.a.example", "c.example"}) {
-            for (const char* path : {"/", "/x", "/x/y/1", "/z", "/other"}) {
-                ASSERT_NO_FATAL_FAILURE(expect_due_answer(cluster, host, path))
-                    << cluster.history();
-            }
-        }
+    std::vector<model::Step> steps;
+    while (steps.size() < 40) {
+        cluster.apply(steps.emplace_back(cluster.random_step()));
+        ASSERT_EQ(disagreement(cluster), "") << shortest_story(GetParam(), steps);
     }
 }
 

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "base/random.h"
 #include "service/routing/registry.h"
 #include "service/routing/site_records.h"
@@ -87,6 +89,23 @@ struct Host {
     bool lives = false;
 };
 
+struct Step {
+    enum class Kind { Stop, Restart, Minutes, Days, Release, Rename, Fail, Leave, Announce };
+    Kind kind;
+    std::size_t index = 0;  ///< Of the balancer, the site or the host.
+    std::map<std::size_t, Words> said{};
+
+    /// Such as "Announce 1 0:2 5:0 out", where each pair is a site and its guard.
+    [[nodiscard]] std::string text() const {
+        constexpr std::array names{"Stop",   "Restart", "Minutes", "Days",    "Release",
+                                   "Rename", "Fail",    "Leave",   "Announce"};
+        std::string text = fmt::format("{} {}", names.at(static_cast<std::size_t>(kind)), index);
+        for (const auto& [site, words] : said)
+            text += fmt::format(" {}:{}{}", site, words.guard, words.is_out ? " out" : "");
+        return text;
+    }
+};
+
 /// The latest change of one key of a site.
 struct Rule {
     Options value{};  ///< Empty: there is none, or it is withdrawn.
@@ -136,31 +155,58 @@ class Cluster {
         start(1);
     }
 
-    /// One operation. Afterwards things are quiet.
-    void step() {
+    /// Returns a step that changes something in the present state, or at least tries to.
+    [[nodiscard]] Step random_step() {
+        using enum Step::Kind;
         const std::size_t at = random_.below(hosts);
         const std::size_t balancer = random_.below(std::size_t{2});
         switch (random_.below(hosts_[at].lives ? 11 : 8)) {
             case 0:
             case 1:
-                if (balancers_[balancer].registry) stop(balancer);
-                if (!balancers_[1 - balancer].registry || random_.chance(0.5)) start(balancer);
-                break;
+                return {!balancers_[1 - balancer].registry || random_.chance(0.5) ? Restart : Stop,
+                        balancer};
             case 2:
-                random_.chance(0.2) ? wait_for_days() : pass(11min);
-                break;
+                return {random_.chance(0.2) ? Days : Minutes};
             case 3:
-                release(random_.below(sites));
-                break;
+                return {Release, random_.below(sites)};
             case 4:
-                rename(random_.below(sites));
-                break;
+                return {Rename, random_.below(sites)};
             case 9:
             case 10:
-                go(at, random_.chance(0.5) ? Change::Failed : Change::Left);
-                break;
+                return {random_.chance(0.5) ? Fail : Leave, at};
             default:
-                announce(at);
+                return {Announce, at, random_words(hosts_[at].said)};
+        }
+    }
+
+    /// Accepts any step in any state, so that steps can be removed from a run. Afterwards things
+    /// are quiet.
+    void apply(const Step& step) {
+        using enum Step::Kind;
+        switch (step.kind) {
+            case Stop:
+            case Restart:
+                if (balancers_[step.index].registry) stop(step.index);
+                if (step.kind == Restart || registries().empty()) start(step.index);
+                break;
+            case Minutes:
+                pass(11min);
+                break;
+            case Days:
+                wait_for_days();
+                break;
+            case Release:
+                release(step.index);
+                break;
+            case Rename:
+                rename(step.index);
+                break;
+            case Fail:
+            case Leave:
+                go(step.index, step.kind == Fail ? Change::Failed : Change::Left);
+                break;
+            case Announce:
+                announce(step.index, step.said);
         }
         settle();
     }
@@ -185,7 +231,6 @@ class Cluster {
     [[nodiscard]] bool is_listed(std::size_t site) const {
         return !words_of(site).empty() || !sites_[site].former_hosts.empty();
     }
-    [[nodiscard]] const std::string& history() const { return history_; }
 
   private:
     struct Balancer {
@@ -223,7 +268,6 @@ class Cluster {
             if (!balancers_[each].registry) start(each);
         }
         settle();
-        history_ += "73 hours; ";
         pass(73h);
         for (std::size_t site = 0; site < sites; ++site) {
             if (words_of(site).empty() && !has_dependents(sites_[site])) end(sites_[site]);
@@ -270,21 +314,21 @@ class Cluster {
         pass(100ms);
     }
 
-    void announce(std::size_t at) {
-        Host& host = hosts_[at];
-        const auto before = host.said;
+    [[nodiscard]] std::map<std::size_t, Words> random_words(std::map<std::size_t, Words> said) {
         const bool anew = random_.chance(0.5);
-        if (anew) host.said.clear();
-        history_ += "h" + std::to_string(at) + " announces";
+        if (anew) said.clear();
         for (std::size_t site = 0; site < sites; ++site) {
-            if (anew && random_.chance(0.4)) host.said[site] = {};
-            if (!host.said.contains(site)) continue;
-            Words& words = host.said[site];
-            words.is_out = random_.chance(0.2);
-            if (random_.chance(0.3)) words.guard = random_.below(some_guards.size());
-            history_ += " " + std::to_string(site) + ":" + std::to_string(words.guard);
+            if (anew && random_.chance(0.4)) said[site] = {};
+            if (!said.contains(site)) continue;
+            said[site].is_out = random_.chance(0.2);
+            if (random_.chance(0.3)) said[site].guard = random_.below(some_guards.size());
         }
-        history_ += "; ";
+        return said;
+    }
+
+    void announce(std::size_t at, const std::map<std::size_t, Words>& said) {
+        Host& host = hosts_[at];
+        const auto before = std::exchange(host.said, said);
         const bool lived = std::exchange(host.lives, true);
         for (std::size_t site = 0; site < sites; ++site) {
             if (lived && before.contains(site)) sites_[site].former_hosts.insert(at);
@@ -345,8 +389,7 @@ class Cluster {
     }
 
     void go(std::size_t at, Change change) {
-        history_ += "h" + std::to_string(at) + " goes; ";
-        hosts_[at].lives = false;
+        if (!std::exchange(hosts_[at].lives, false)) return;
         for (const auto& [site, words] : hosts_[at].said) {
             if (words_of(site).empty()) sites_[site].former_hosts.insert(at);
             note_dependents(site);
@@ -356,15 +399,13 @@ class Cluster {
 
     /// On one living host after the other.
     void rename(std::size_t site) {
-        history_ += "rename " + std::to_string(site) + "; ";
-        sites_[site].application.name = *Name::parse("n" + std::to_string(history_.size()));
+        sites_[site].application.name = *Name::parse("n" + std::to_string(++renames_));
         for (std::size_t at = 0; at < hosts; ++at) {
             if (hosts_[at].lives) tell(at, Change::Updated);
         }
     }
 
     void release(std::size_t index) {
-        history_ += "release " + std::to_string(index) + "; ";
         Site& site = sites_[index];
         const std::vector<Words> words = words_of(index);
         if (words.empty()) end(site);
@@ -381,7 +422,6 @@ class Cluster {
     }
 
     void stop(std::size_t index) {
-        history_ += "lb" + std::to_string(index) + " stops; ";
         Balancer& balancer = balancers_[index];
         std::vector<SnapshotMember> members;
         for (std::size_t at = 0; at < hosts; ++at) {
@@ -394,7 +434,6 @@ class Cluster {
     }
 
     void start(std::size_t index) {
-        history_ += "lb" + std::to_string(index) + " starts; ";
         auto& [registry, snapshot] = balancers_[index];
         registry = std::make_unique<Registry>(std::vector<std::uint16_t>{},
                                               RoutingPolicy{.lacks = lacks_strange});
@@ -429,7 +468,7 @@ class Cluster {
     std::array<Host, hosts> hosts_{};
     std::array<Balancer, 2> balancers_{};
     Instant now_ = Instant{} + 1h;
-    std::string history_;
+    std::size_t renames_ = 0;
 };
 
 }  // namespace scrimp::service::model
