@@ -34,6 +34,9 @@ namespace scrimp::proxy {
     return options.proxy_version == 0 ? 1'022'001 : options.proxy_version;
 }
 
+/// nginx 1.18.0, the oldest that is supported.
+inline constexpr std::uint32_t nginx_oldest = 1'018'000;
+
 /// nginx 1.25.1, the first with `http2 on` beside `listen`.
 inline constexpr std::uint32_t nginx_with_http2_directive = 1'025'001;
 

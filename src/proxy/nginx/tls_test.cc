@@ -427,6 +427,7 @@ TEST(NginxTls, raises_the_separate_limits_of_http2_only_where_they_exist) {
         return text.find("    http2_max_field_size 32k;\n") != std::string::npos;
     };
     EXPECT_TRUE(raises(1'018'000));
+    EXPECT_TRUE(check_nginx_rendering(render_nginx({}, options)->text, options));
     EXPECT_TRUE(raises(1'019'006));
     EXPECT_FALSE(raises(1'019'007));
     options.learned = nginx_http_sentence({.sizes_http2_fields = true});

@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view underscores_sentence =
     "nginx removes request headers with an underscore, such as api_key";
+constexpr std::string_view shared_port_words = "your own nginx sites also use port ";
 
 /// Returns a header of the route whose look-alikes cannot all be listed, or an empty text.
 std::string_view unlistable_header(const service::Route& route) {
@@ -54,8 +55,7 @@ NginxUnderscores::NginxUnderscores(const service::RoutingTable& table,
         if (obstacle.empty() && !std::ranges::binary_search(*options.foreign_ports, port)) {
             ports_.insert(port);
         } else if (!asks && cause_.empty()) {
-            cause_ = obstacle.empty() ? fmt::format("your own nginx sites also use port {}", port)
-                                      : obstacle;
+            cause_ = obstacle.empty() ? fmt::format("{}{}", shared_port_words, port) : obstacle;
         }
     }
 }
@@ -69,6 +69,21 @@ std::optional<std::string> removed_underscores_in(std::string_view text) {
     if (at == std::string_view::npos) return std::nullopt;
     text.remove_prefix(at + std::string_view("\n# ").size());
     return std::string(text.substr(0, text.find(".\n")));
+}
+
+std::optional<std::vector<std::uint16_t>> foreign_ports_in(std::string_view text,
+                                                           const service::RoutingTable& table) {
+    const std::optional<std::string> removal = removed_underscores_in(text);
+    if (!removal && text.find(nginx_allow_underscores) == std::string_view::npos)
+        return std::nullopt;
+    std::set<std::uint16_t> ports;
+    for (const service::Route& route : table.routes) {
+        const std::uint16_t port = route.application.listen_port;
+        if (route.application.options->underscore_headers == true ||
+            removal.value_or("").ends_with(fmt::format("{}{}", shared_port_words, port)))
+            ports.insert(port);
+    }
+    return std::vector(ports.begin(), ports.end());
 }
 
 }  // namespace scrimp::proxy

@@ -16,6 +16,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "proxy/generator/generator.h"
 
@@ -47,5 +48,9 @@ class NginxUnderscores {
 
 /// Returns the sentence of that comment in a rendered text, without a full stop.
 [[nodiscard]] std::optional<std::string> removed_underscores_in(std::string_view text);
+
+/// Returns the likely RenderOptions::foreign_ports of a text without a note (proxy/nginx/verify.h).
+[[nodiscard]] std::optional<std::vector<std::uint16_t>> foreign_ports_in(
+    std::string_view text, const service::RoutingTable& table);
 
 }  // namespace scrimp::proxy

@@ -5,6 +5,7 @@
 
 #include "proxy/generator/input_note.h"
 #include "proxy/nginx/nginx.h"
+#include "proxy/nginx/verify.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {
@@ -30,6 +31,7 @@ RenderOptions beside_ports(std::optional<std::vector<std::uint16_t>> ports) {
 /// Returns "forwarded", the cause of the removal, or "removed" if the text names no cause.
 std::string fate_of_underscores(const RenderOptions& options, std::string_view members = "") {
     const std::string text = render_nginx(table_with_members(members), options).value().text;
+    EXPECT_TRUE(check_nginx_rendering(text, options)) << "a text without a note is understood";
     const bool forwards = text.find(nginx_allow_underscores) != std::string::npos;
     EXPECT_EQ(text.find("proxy_set_header x_real-ip '';") != std::string::npos, forwards);
     const auto removal = removed_underscores_in(text);

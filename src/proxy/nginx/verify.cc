@@ -27,6 +27,7 @@
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/stream.h"
 #include "proxy/nginx/tls.h"
+#include "proxy/nginx/underscores.h"
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/upstreams.h"
 #include "service/application/application.h"
@@ -294,7 +295,8 @@ std::string nginx_input_note(std::string_view text) {
     table.has_closed_guards = has(fmt::format("\n# {}\n", closed_guards_mark));
     options.ipv6 = has("listen [::]:");
     for (const auto& [version, line] :
-         {std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),
+         {std::pair(nginx_oldest, "\n    http2_max_field_size "),
+          std::pair(nginx_with_http2_directive, "\n    http2 on;\n"),
           std::pair(nginx_keeping_idle, "\n    keepalive_min_timeout "),
           std::pair(nginx_with_early_hints, "\n    early_hints "),
           std::pair(nginx_keeping_by_default, "\n    keepalive 0;\n")}) {
@@ -307,6 +309,7 @@ std::string nginx_input_note(std::string_view text) {
     options.learned = nginx_http_sentence(nginx_http_in(text));
     options.request_capacity = nginx_capacity_in(text);
     options.away = read_away(text);
+    options.foreign_ports = foreign_ports_in(text, table);
     for (const service::Domain& name : options.away) {
         // Only the domain of a closed site is named exactly.
         if (!has("\n    server_name " + name.text() + ";\n")) continue;
