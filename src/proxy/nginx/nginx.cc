@@ -141,7 +141,8 @@ class Renderer {
         hash_bucket();
         tls_.write_map(text_);
         const auto own = nginx_own_servers(domains_, sites_, tls_);
-        variables_hash(own);
+        // nginx would warn about the default size.
+        if (!nginx_http(options_).sizes_variables) text_.line("variables_hash_max_size 8192;");
         write_site_maps(text_, own);
         text_.blank();
         if (options_.http_port != 0) plain_server();
@@ -192,18 +193,6 @@ class Renderer {
         std::size_t bucket = 128;
         while (bucket < longest + 32) bucket *= 2;  // The name, its padding and two pointers.
         text_.line(fmt::format("server_names_hash_bucket_size {};", bucket));
-    }
-
-    /// Written only with so many variables that nginx would warn about the default size.
-    void variables_hash(std::span<const NginxOwnServer> own) {
-        const auto has_passwords = [](const service::Route& route) {
-            return !route.application.options->basic_auth.empty();
-        };
-        const bool has_many = has_caches(table_) || has_sticky() ||
-                              std::ranges::any_of(table_.routes, has_passwords) ||
-                              std::ranges::any_of(own, &NginxOwnServer::is_shared);
-        if (has_many && !nginx_http(options_).sizes_variables)
-            text_.line("variables_hash_max_size 8192;");
     }
 
     /// Writes a map from domains to upstreams for each port on which sites share a server.
