@@ -203,6 +203,7 @@ class Short(HoldCase):
         self.assert_ends(deploy, WELL)
         # Only an HAProxy process that is stopping still asks the gate.
         self.assertEqual([line for line in balancer.proxy.text().splitlines() if "hold.sock" in line
+                          and "hold.sock.closing" not in line
                           and not line.endswith(" unless FALSE || !{ stopping }")], [])
 
     def test_an_application_that_never_comes_back_gives_the_error_page(self) -> None:

@@ -125,6 +125,7 @@ class Backend {
     /// while no backend is healthy, until end_restart().
     void begin_restart(const std::string& application, Duration hold) {
         restarts_.begin(application, hold);
+        to_announce_ = true;  // The hold time may be all that has changed.
     }
     /// Like begin_restart() and withdraw(), but leaves the announcement to the next drain().
     void withdraw_for_restart(const std::string& application, Duration hold);
