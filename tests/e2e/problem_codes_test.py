@@ -199,6 +199,7 @@ class Short(PairCase):
         balancer = self.balancer("lb1", config=publish("lb1", ""))
         balancer.start_server()
         backend = self.backend("b1", config=publish("b1", "10.0.0.2"))
+        wait_until(lambda: balancer.status()["sites"].get("up") == 2, PATIENCE, "both sites are up")
         for host, address, fix in ((balancer, "0.0.0.0", "Remove the published port"),
                                    (backend, "203.0.113.6", f"-p {backend.address}:8080:")):
             domain = f"{host.name}.scrimp.test"

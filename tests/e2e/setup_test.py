@@ -280,7 +280,7 @@ class WrongTurns(SetupCase):
 
         self.type(one, f"scrimplb set {DOMAIN} paths /")
         self.run_application(other, "the api")
-        self.assertIn(f"{DOMAIN}/api answers",
+        self.assertIn(f"{DOMAIN}/api is routed",
                       self.type(other, f"scrimplb serve {DOMAIN}/api 8080"))
         self.assertIn("the api", self.visit(site=f"{DOMAIN}/api/x"))
         self.keeps_a_working_site(one)

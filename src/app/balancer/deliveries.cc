@@ -53,7 +53,7 @@ std::optional<std::uint64_t> Deliveries::served() const {
 service::Delivery Deliveries::delivery(std::optional<std::uint64_t> first) const {
     if (routes_.start().awaits_operator())
         return {service::Delivery::State::Stuck, admin::lost_guards_problem({}, true)};
-    const service::Delivery by_proxy = served_tables_.of_table(first, proxy_condition());
+    service::Delivery by_proxy = served_tables_.of_table(first, proxy_condition());
     if (!by_proxy.is_served()) return by_proxy;
     if (proxy_.awaits_relay())
         return service::pending_delivery("The proxy is preparing to remove Early Hints.");

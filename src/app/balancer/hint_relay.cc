@@ -173,7 +173,7 @@ bool HintRelay::listen(const Endpoint& backend) {
     }
     ::chmod(path.c_str(), 0666);
     runtime::log_info(backend.text() +
-                      " sends Early Hints, which this nginx cannot forward, so they are removed");
+                      " sends Early Hints, which this proxy cannot forward, so they are removed");
     listener->accept();
     return true;
 }

@@ -281,7 +281,9 @@ Result<void> place_extra_files(const proxy::Generator& generator, const proxy::S
     }
     remove_unread(target, read);
     if (generator.cache_files != nullptr && *text && before) {
-        remove_unused_caches(generator.cache_files({.target_path = target}).directory, **text,
+        proxy::RenderOptions options;
+        options.target_path = target;
+        remove_unused_caches(generator.cache_files(options).directory, **text,
                              before->value_or(""));
     }
     return {};

@@ -301,7 +301,7 @@ Result<void> read_weight(const Json& entry, OperatorSettings& words) {
     return {};
 }
 
-Result<void> read_drain(const Json& entry, OperatorSettings& words) {
+Result<void> read_kept_drain(const Json& entry, OperatorSettings& words) {
     constexpr std::size_t chars_max = 512;  // An instance's name can contain a host name.
     if (!entry.is_object()) return fail("an entry is not an object");
     const auto application = read_plain(entry, "application", chars_max);
@@ -370,7 +370,7 @@ Result<OperatorSettings> parse_words(std::string_view text, std::size_t* unreada
     if (taken) taken = read_list(*json, "weights", weights_max, read_weight, words, unreadable);
     // An application and each of its instances can have an entry.
     if (taken)
-        taken = read_list(*json, "drains", 2 * maintenance_max, read_drain, words, unreadable);
+        taken = read_list(*json, "drains", 2 * maintenance_max, read_kept_drain, words, unreadable);
     if (!taken) return tl::unexpected(taken.error());
     return words;
 }

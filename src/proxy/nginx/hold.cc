@@ -19,7 +19,7 @@ constexpr std::chrono::seconds gate_timeout{2};
 constexpr std::chrono::seconds slot_gate_timeout{12};
 
 /// Writes to a location of the subrequest. `no_gate` is the location for a missing response.
-void write_gate_request(Text& text, bool queues, Duration timeout, std::string_view no_gate) {
+void write_gate_settings(Text& text, bool queues, Duration timeout, std::string_view no_gate) {
     if (queues) text.line(fmt::format("proxy_set_header {} $scrimp_slot;", slot_header));
     text.line("proxy_pass_request_headers off;");
     text.line("proxy_pass_request_body off;");
@@ -59,7 +59,7 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
     text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
                           holds ? hold_path(place.route) : "/"));
     const Duration timeout = queues ? slot_gate_timeout : gate_timeout;
-    write_gate_request(text, queues, holds ? hold_response_timeout : timeout, no_gate);
+    write_gate_settings(text, queues, holds ? hold_response_timeout : timeout, no_gate);
     if (queues) {
         const std::string queue = fmt::format("@scrimp_queue_{}", place.number);
         text.line(fmt::format("proxy_set_header {} 1;", slot_first_header));
@@ -68,7 +68,7 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
         text.open("location " + queue);
         text.line("rewrite ^ / break;");
         text.line(fmt::format("proxy_pass http://unix:{}:;", place.options.hold_socket));
-        write_gate_request(text, queues, service::queue_timeout + timeout, no_gate);
+        write_gate_settings(text, queues, service::queue_timeout + timeout, no_gate);
     }
     text.close();
     text.open("location " + no_gate);

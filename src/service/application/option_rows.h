@@ -320,7 +320,7 @@ inline constexpr std::tuple option_rows = {
               Applies(OptionScope::Site, Protocols::Http, Announced::Always, Directives::Own),
               Shown::All,
               "forward [request headers with an underscore](requests.md#request-headers) even if "
-              "your own nginx sites share the port",
+              "your own sites in the proxy share the port",
               "false"},
     OptionRow{option_key::cache, &Options::cache, codec::flag, option_role::tuning, Since{8},
               Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
