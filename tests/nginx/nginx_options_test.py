@@ -100,7 +100,7 @@ class Places(OptionsCase):
                 ("web.example", "/a?b=c", 301, "https://www.web.example/a?b=c"),
                 (f"web.example:{nginx.https_port}", "/", 301, here + "/"),
                 ("www.web.example", "/old", 301, "/new"),
-                ("www.web.example", "/moved?x", 308, "https://else.example/"),
+                ("www.web.example", "/moved?x", 308, "https://else.example/?x"),
                 ("www.web.example", "/old/x", 200, None), ("x.web.example", "/", 200, None)):
             response, _ = nginx.ask(path, host=host)
             self.assertEqual((response.status, response.headers["Location"]), (status, location))
