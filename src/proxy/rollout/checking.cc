@@ -161,7 +161,11 @@ class Checking final : public PhaseMachine {
         const bool would_lose_writes =
             context_.traffic != nullptr && context_.traffic->has_kept_writes(now);
         if (!would_lose_writes || context_.served.generation.empty()) return swap();
-        context_.announce_reload(context_.served.generation);
+        // The workers that the previous reload has replaced may still accept connections.
+        std::vector<std::string> closing = context_.announced_except(context_.served.generation);
+        if (closing.size() > 1) closing.erase(closing.begin());
+        closing.push_back(context_.served.generation);
+        context_.announce_reload(std::move(closing));
         if (is_urgent_) return swap();
         step_ = Step::LetClientsClose;
         swap_at_ = now + closing_time;

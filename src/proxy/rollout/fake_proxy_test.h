@@ -92,12 +92,12 @@ struct World {
     bool runtime_is_deaf = false;  ///< Takes everything, and does nothing.
     OldWorkers old_workers;
     bool counts_fail = false;
-    std::string check_says = "";   ///< Of a text that it accepts.
-    int answers_late = 0;          ///< So many questions are answered by old workers.
-    bool is_out_of_reach = false;  ///< Runs, but nobody answers for the generation.
-    int reloads_lost = 0;          ///< So many reloads pass unheard.
-    std::string below = "";        ///< What it says below its generation; a reload ends it.
-    std::string closing = "";      ///< The generation whose reload is announced.
+    std::string check_says = "";       ///< Of a text that it accepts.
+    int answers_late = 0;              ///< So many questions are answered by old workers.
+    bool is_out_of_reach = false;      ///< Runs, but nobody answers for the generation.
+    int reloads_lost = 0;              ///< So many reloads pass unheard.
+    std::string below = "";            ///< What it says below its generation; a reload ends it.
+    std::vector<std::string> closing;  ///< The generations whose reloads are announced.
     std::vector<std::string> steps;
 
     [[nodiscard]] std::optional<std::string> text_at(std::string_view path) const {
@@ -226,7 +226,7 @@ class Stage {
                 } else if (const auto* print = std::get_if<PrintText>(&*action)) {
                     printed.push_back(print->text);
                 } else if (const auto* announce = std::get_if<AnnounceReload>(&*action)) {
-                    world.closing = announce->generation;
+                    world.closing = announce->generations;
                 } else if (const auto* notice = std::get_if<RolloutNotice>(&*action)) {
                     notices.push_back(notice->text);
                 } else {

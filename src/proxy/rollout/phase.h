@@ -82,8 +82,9 @@ struct Context {
     std::optional<Attempt> attempt{};  ///< Set during every phase but the drift check.
     bool has_timed_out = false;        ///< The proxy did not respond after its first reload.
     const TrafficCounts* traffic = nullptr;
-    /// The generation that the last AnnounceReload has named. Nothing: a former process may have.
-    std::optional<std::string> announced{};
+    /// The generations of the last AnnounceReload, oldest first. Unknown at the start, because a
+    /// former process may have left files.
+    std::optional<std::vector<std::string>> announced{};
     ActionQueue<RolloutAction> actions{};
 
     [[nodiscard]] bool can_ask() const {
@@ -107,10 +108,16 @@ struct Context {
     [[nodiscard]] RunCommand command(const Command& pattern, Duration timeout) const {
         return {fill_placeholders(pattern, files.candidate_path, config.target_path), timeout};
     }
-    void announce_reload(const std::string& generation) {
-        if (config.options.hold_socket.empty() || announced == generation) return;
-        announced = generation;
-        actions.add(AnnounceReload{closing_folder_of(config.options.hold_socket), generation});
+    [[nodiscard]] std::vector<std::string> announced_except(const std::string& generation) const {
+        std::vector<std::string> others = announced.value_or(std::vector<std::string>());
+        std::erase(others, generation);
+        return others;
+    }
+    void announce_reload(std::vector<std::string> generations) {
+        if (config.options.hold_socket.empty() || announced == generations) return;
+        announced = generations;
+        actions.add(
+            AnnounceReload{closing_folder_of(config.options.hold_socket), std::move(generations)});
     }
     /// Records the outcome of swap(). After a failure the file may be renamed or not.
     void handle_swapped(const Outcome& outcome, const std::optional<std::string>& fingerprint) {

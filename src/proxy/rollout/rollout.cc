@@ -307,8 +307,8 @@ void Rollout::State::end(Instant now, const Ended& ended) {
     const bool is_activated = ended.verdict == Verdict::Activated;
     const bool is_served = is_activated || ended.verdict == Verdict::Unchanged;
     // The workers that a reload has replaced still accept connections, so their file stays.
-    if (!is_activated || !context.announced || context.announced == attempt.generation)
-        context.announce_reload("");
+    context.announce_reload(is_served ? context.announced_except(attempt.generation)
+                                      : std::vector<std::string>());
     const std::string detail = one_line(ended.detail, detail_bytes_max);
     failure = is_served ? "" : detail;
     cause = ended.verdict == Verdict::WriteFailed ? FailureCause{FailureCause::Kind::Write}

@@ -100,11 +100,11 @@ struct CountOldWorkers {
     bool reclaims_memory = false;
     friend bool operator==(const CountOldWorkers&, const CountOldWorkers&) = default;
 };
-/// Leaves only the file `generation` in the folder, or none if that is empty. The proxy's workers
-/// of that generation then ask their clients to close connections (proxy/nginx/closing.h).
+/// Leaves exactly one file for each of `generations` in the folder. The proxy's workers of those
+/// generations then ask their clients to close connections (proxy/nginx/closing.h).
 struct AnnounceReload {
     std::string folder;
-    std::string generation{};
+    std::vector<std::string> generations{};
     friend bool operator==(const AnnounceReload&, const AnnounceReload&) = default;
 };
 struct PrintText {

@@ -173,6 +173,8 @@ TEST(RolloutDebounce, drops_a_table_on_its_way_for_one_that_hurries) {
     EXPECT_EQ(stage.ended.front().revision, 3U);
 }
 
+using Generations = std::vector<std::string>;
+
 /// Serves web(1, 10, 12) to clients that have just sent a write on a kept connection.
 class RolloutClosing : public testing::Test {
   protected:
@@ -194,17 +196,35 @@ class RolloutClosing : public testing::Test {
 TEST_F(RolloutClosing, tells_the_old_workers_a_second_before_the_reload) {
     stage_.give(web(2, 10, 13));
     stage_.run_for(seconds{1});
-    EXPECT_EQ(stage_.world.closing, "of web+b10+b11,");
+    EXPECT_EQ(stage_.world.closing, Generations{"of web+b10+b11,"});
     EXPECT_EQ(stage_.rollout().reloads(), 1U);
     stage_.run_for(milliseconds{200});
     EXPECT_EQ(stage_.rollout().reloads(), 2U);
-    EXPECT_EQ(stage_.world.closing, "of web+b10+b11,") << "they still accept connections";
+    EXPECT_EQ(stage_.world.closing, Generations{"of web+b10+b11,"})
+        << "they still accept connections";
 
     stage_.run_for(seconds{5});
     stage_.give(web(3, 10, 12));
     stage_.run_for(milliseconds{400});
     EXPECT_EQ(stage_.rollout().reloads(), 3U) << "the writes have stopped";
-    EXPECT_EQ(stage_.world.closing, "") << "that generation runs again";
+    EXPECT_EQ(stage_.world.closing, Generations{}) << "that generation runs again";
+}
+
+TEST_F(RolloutClosing, keeps_telling_the_old_workers_when_the_next_reload_follows) {
+    const auto change = [this](std::uint64_t revision, int end) {
+        traffic_.note_kept_write(stage_.now);
+        stage_.give(web(revision, 10, end));
+        stage_.run_for(seconds{2});
+    };
+    change(2, 13);
+    change(3, 14);
+    EXPECT_EQ(stage_.world.closing, (Generations{"of web+b10+b11,", "of web+b10+b11+b12,"}));
+    change(4, 15);
+    EXPECT_EQ(stage_.world.closing,
+              (Generations{"of web+b10+b11+b12,", "of web+b10+b11+b12+b13,"}));
+    change(5, 14);
+    EXPECT_EQ(stage_.world.closing, Generations{"of web+b10+b11+b12+b13+b14,"})
+        << "the previous generation runs again";
 }
 
 TEST_F(RolloutClosing, ends_if_the_reload_fails) {
@@ -212,7 +232,7 @@ TEST_F(RolloutClosing, ends_if_the_reload_fails) {
     stage_.give(web(2, 10, 13));
     stage_.run_for(milliseconds{1500});
     EXPECT_EQ(stage_.verdicts(), Verdicts{Verdict::ReloadFailed});
-    EXPECT_EQ(stage_.world.closing, "");
+    EXPECT_EQ(stage_.world.closing, Generations{});
 }
 
 TEST_F(RolloutClosing, does_not_delay_the_end_of_misrouted_requests) {

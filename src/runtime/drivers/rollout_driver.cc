@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <filesystem>
@@ -57,11 +58,15 @@ std::string lost_edit(const std::string& path) {
 
 Result<void> announce(const proxy::AnnounceReload& reload) {
     std::error_code ignored;
-    std::filesystem::remove_all(reload.folder, ignored);
-    if (reload.generation.empty()) return {};
+    for (const auto& file : std::filesystem::directory_iterator(reload.folder, ignored)) {
+        if (std::ranges::count(reload.generations, file.path().filename().string()) == 0)
+            std::filesystem::remove(file, ignored);
+    }
+    if (reload.generations.empty()) return {};
     ::mkdir(reload.folder.c_str(), 0755);
     ::chmod(reload.folder.c_str(), 0755);  // For the proxy's workers, whatever the umask is.
-    return write_file(reload.folder + "/" + reload.generation, "");
+    // An earlier announcement has created the other file.
+    return write_file(reload.folder + "/" + reload.generations.back(), "");
 }
 
 Result<void> print(const std::string& text) {
