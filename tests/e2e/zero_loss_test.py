@@ -107,8 +107,12 @@ class ZeroLoss(TrafficCase):
         self.forget(leaving)
 
     def changes(self, event):
-        """Each begins to serve something else as well, or ends it."""
+        """Each begins to serve something else as well, or ends it. That has its own port, because
+        removing a site closes the WebSockets of all sites with the same target."""
         count = some(100)
+        extra = {backend.name: self.hosts.application(f"extra-{backend.name}",
+                                                      backend.server.address, None)
+                 for backend in self.standing}
         with self.row(event, count):
             for number in range(count):
                 backend = self.standing[number % STANDING]
@@ -117,7 +121,7 @@ class ZeroLoss(TrafficCase):
                     listed.pop()
                 else:
                     listed.append(application(f"extra-{backend.name}", self.nginx.https_port,
-                                              backend.server.port))
+                                              extra[backend.name].port))
                 backend.node.write_config()
                 backend.node.reload()
                 time.sleep(PAUSE)
