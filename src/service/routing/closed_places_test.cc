@@ -8,11 +8,28 @@
 #include <optional>
 #include <string>
 
+#include "service/application/access_control.h"
 #include "service/routing/cluster_model_test.h"
 #include "service/routing/model_seeds_test.h"
 
 namespace scrimp::service {
 namespace {
+
+/// Returns true if the latest `set` on a site around this path has revoked one of the users.
+bool has_revoked_user(const model::Cluster& cluster, const model::Site& site, const Options& rule) {
+    constexpr std::size_t users_key = 1;
+    for (const std::string_view path : paths_around(without_slash(paths_of(site.application)[0]))) {
+        for (const model::Site& each : cluster.all_sites()) {
+            if (each.application.domains != site.application.domains ||
+                without_slash(paths_of(each.application)[0]) != path ||
+                !each.commands.contains(users_key))
+                continue;
+            const std::vector<Credential>& users = each.commands.at(users_key).basic_auth;
+            return !users.empty() && !std::ranges::includes(users, rule.basic_auth);
+        }
+    }
+    return false;
+}
 
 /// The clients that the site admits: by the rules of all living hosts, and by the latest change of
 /// a key that none of them has. Nothing if it is closed.
@@ -20,13 +37,16 @@ std::optional<std::vector<std::string>> due_clients(const model::Cluster& cluste
                                                     std::size_t site) {
     const std::vector<model::Words> words = cluster.words_of(site);
     std::vector<Options> guards;
-    for (const model::Words& each : words) guards.push_back(model::some_guards[each.guard]);
-    const auto& rules = cluster.all_sites()[site].rules;
+    const model::Site& its = cluster.all_sites()[site];
+    for (const model::Words& each : words) guards.push_back(its.guard_of(each));
+    const auto& rules = its.rules;
     for (std::size_t key = 0; key < rules.size(); ++key) {
         const auto has_it = [key](const Options& guard) {
             return model::rule_of(guard, key) != Options{};
         };
-        if (std::ranges::none_of(guards, has_it)) guards.push_back(rules[key].value);
+        if (std::ranges::any_of(guards, has_it)) continue;
+        guards.push_back(rules[key].value);
+        if (has_revoked_user(cluster, its, guards.back())) refuse_everybody(guards.back());
     }
     if (std::ranges::all_of(words, &model::Words::is_out)) return std::nullopt;
     std::vector<std::string> clients = model::some_clients;
@@ -106,8 +126,13 @@ std::string disagreement(const model::Cluster& cluster) {
     return "";
 }
 
+/// Even seeds have only files, without passwords.
+model::Cluster cluster_of(std::uint64_t seed) {
+    return model::Cluster(seed, seed % 2 == 1);
+}
+
 std::string disagreement_after(std::uint64_t seed, const std::vector<model::Step>& steps) {
-    model::Cluster cluster(seed);
+    model::Cluster cluster = cluster_of(seed);
     for (const model::Step& step : steps) cluster.apply(step);
     return disagreement(cluster);
 }
@@ -139,7 +164,7 @@ std::string shortest_story(std::uint64_t seed, std::vector<model::Step> steps) {
 class ClosedPlacesOfAnyCluster : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
-    model::Cluster cluster(GetParam());
+    model::Cluster cluster = cluster_of(GetParam());
     std::vector<model::Step> steps;
     while (steps.size() < 40) {
         cluster.apply(steps.emplace_back(cluster.random_step()));

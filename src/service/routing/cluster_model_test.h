@@ -14,6 +14,9 @@
 #include <fmt/format.h>
 
 #include "base/random.h"
+#include "service/application/option_rows.h"
+#include "service/application/single_option.h"
+#include "service/routing/places.h"
 #include "service/routing/registry.h"
 #include "service/routing/site_records.h"
 #include "service/routing/snapshot.h"
@@ -45,6 +48,14 @@ inline std::optional<std::string> lacks_strange(const Application& application) 
     return "deny: cannot be done";
 }
 
+inline std::vector<Credential> users(const std::vector<std::string>& names) {
+    std::vector<Credential> list;
+    for (const std::string& name : names) list.push_back({name, "$1$salt$abcdefghijklmnopqrstuv"});
+    return list;
+}
+
+/// The guards with passwords are last. Their lists share a user, so that no vote decides.
+inline constexpr std::size_t password_guards = 4;
 inline const std::vector<Options> some_guards = {
     {},
     {},
@@ -55,7 +66,15 @@ inline const std::vector<Options> some_guards = {
     {.forward_auth = ForwardAuth{.application = "login"}},
     {.allow = networks({"10.0.0.0/8"}), .forward_auth = ForwardAuth{.application = "login"}},
     {.client_ca = "-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----\n"},
+    {.basic_auth = users({"ann"})},
+    {.basic_auth = users({"ann", "bob"})},
+    {.basic_auth = users({"ann", "cy"})},
+    {.allow = networks({"10.0.0.0/8"}), .basic_auth = users({"ann", "bob"})},
 };
+
+/// The keys of the guards. `set` changes the first two.
+inline constexpr std::array guard_keys{option_key::allow, option_key::basic_auth, option_key::deny,
+                                       option_key::forward_auth, option_key::client_ca};
 
 /// An address, and what the client has.
 inline const std::vector<std::string> some_clients = {"10.0.0.1",
@@ -67,12 +86,20 @@ inline const std::vector<std::string> some_clients = {"10.0.0.1",
                                                       "10.0.0.1+session",
                                                       "203.0.113.1+session",
                                                       "10.0.0.1+certificate",
-                                                      "10.1.0.1+session+certificate"};
+                                                      "10.1.0.1+session+certificate",
+                                                      "10.0.0.1+ann",
+                                                      "10.0.0.1+bob",
+                                                      "203.0.113.1+cy",
+                                                      "10.1.0.1+ann+session+certificate"};
 
 inline bool admits(const Options& guard, const std::string& client) {
     const Endpoint address = *parse_ip(client.substr(0, client.find('+')), 0);
     const auto has = [&](const Network& network) { return network.contains(address); };
+    const auto is_user = [&](const Credential& each) {
+        return client.find("+" + each.user) != std::string::npos;
+    };
     return std::ranges::none_of(guard.deny, has) &&
+           (guard.basic_auth.empty() || std::ranges::any_of(guard.basic_auth, is_user)) &&
            (guard.allow.empty() || std::ranges::any_of(guard.allow, has)) &&
            (!guard.forward_auth || client.find("+session") != std::string::npos) &&
            (guard.client_ca.empty() || client.ends_with("+certificate"));
@@ -90,15 +117,15 @@ struct Host {
 };
 
 struct Step {
-    enum class Kind { Stop, Restart, Minutes, Days, Release, Rename, Fail, Leave, Announce };
+    enum class Kind { Stop, Restart, Minutes, Days, Release, Rename, Fail, Leave, Announce, Set };
     Kind kind;
-    std::size_t index = 0;  ///< Of the balancer, the site or the host.
-    std::map<std::size_t, Words> said{};
+    std::size_t index = 0;                ///< Of the balancer, the site or the host.
+    std::map<std::size_t, Words> said{};  ///< For `Set`, `index` is one of guard_keys.
 
     /// Such as "Announce 1 0:2 5:0 out", where each pair is a site and its guard.
     [[nodiscard]] std::string text() const {
-        constexpr std::array names{"Stop",   "Restart", "Minutes", "Days",    "Release",
-                                   "Rename", "Fail",    "Leave",   "Announce"};
+        constexpr std::array names{"Stop",   "Restart", "Minutes", "Days",     "Release",
+                                   "Rename", "Fail",    "Leave",   "Announce", "Set"};
         std::string text = fmt::format("{} {}", names.at(static_cast<std::size_t>(kind)), index);
         for (const auto& [site, words] : said)
             text += fmt::format(" {}:{}{}", site, words.guard, words.is_out ? " out" : "");
@@ -115,21 +142,28 @@ struct Rule {
 
 struct Site {
     Application application;
-    std::array<Rule, 4> rules{};           ///< As rule_of() counts them.
+    std::array<Rule, guard_keys.size()> rules{};
+    std::map<std::size_t, Options> commands{};  ///< The values of `set` and `unset`, by key.
     std::set<std::size_t> former_hosts{};  ///< Since it had a backend last; empty: it has ended.
     bool has_expired = false;              ///< Only its dependents keep it.
+
+    /// Returns the guard of a host after the commands.
+    [[nodiscard]] Options guard_of(const Words& words) const {
+        Options guard = some_guards[words.guard];
+        for (const auto& [key, value] : commands) copy_option(guard_keys.at(key), value, guard);
+        return guard;
+    }
 };
 
 inline Options rule_of(const Options& options, std::size_t key) {
-    return std::array{Options{.allow = options.allow}, Options{.deny = options.deny},
-                      Options{.forward_auth = options.forward_auth},
-                      Options{.client_ca = options.client_ca}}
-        .at(key);
+    return only_option(guard_keys.at(key), options);
 }
 
 class Cluster {
   public:
-    explicit Cluster(std::uint64_t seed) : random_(seed) {
+    /// Without `has_commands`, there are neither passwords nor `set`.
+    explicit Cluster(std::uint64_t seed, bool has_commands = true)
+        : random_(seed), has_commands_(has_commands) {
         std::set<std::pair<std::size_t, std::size_t>> taken;
         while (sites_.size() < sites) {
             const auto place =
@@ -158,6 +192,11 @@ class Cluster {
     /// Returns a step that changes something in the present state, or at least tries to.
     [[nodiscard]] Step random_step() {
         using enum Step::Kind;
+        if (has_commands_ && random_.chance(0.15)) {
+            const std::size_t key = random_.below(std::size_t{2});
+            const std::size_t site = random_.below(sites);
+            return {Set, key, {{site, {random_.below(some_guards.size())}}}};
+        }
         const std::size_t at = random_.below(hosts);
         const std::size_t balancer = random_.below(std::size_t{2});
         switch (random_.below(hosts_[at].lives ? 11 : 8)) {
@@ -207,6 +246,10 @@ class Cluster {
                 break;
             case Announce:
                 announce(step.index, step.said);
+                break;
+            case Set:
+                for (const auto& [site, words] : step.said)
+                    set(site, step.index, rule_of(some_guards[words.guard], step.index));
         }
         settle();
     }
@@ -249,11 +292,19 @@ class Cluster {
         }
     }
 
+    /// Backends relay the changes of options, so a balancer has them before its first table.
+    void pass_changes_on(std::size_t from) {
+        if (!balancers_[from].registry) return;
+        balancers_[1 - from].registry->handle_own_changes(
+            now_, balancers_[from].registry->memory().records.changes);
+    }
+
     /// The balancers exchange their records, as text.
     void settle() {
         for (std::size_t from = 0; from < 4; ++from) {
             pass(2s);
             if (registries().size() < 2) continue;
+            pass_changes_on(from % 2);
             Json text = Json::object();
             write_site_records(text, balancers_[from % 2].registry->memory().records);
             (void)balancers_[1 - from % 2].registry->handle_records(now_, "peer",
@@ -283,6 +334,35 @@ class Cluster {
     static void end(Site& site) {
         site.former_hosts.clear();
         site.rules = {};
+        std::erase_if(site.commands, [](const auto& each) { return each.second == Options{}; });
+    }
+
+    /// The command runs on a living backend. It replaces every value that a file can have.
+    void set(std::size_t index, std::size_t key, const Options& value) {
+        if (words_of(index).empty()) return;
+        Site& site = sites_[index];
+        site.commands[key] = value;
+        for (std::size_t at = 0; at < hosts; ++at) {
+            if (hosts_[at].lives) note_changes(at, index);
+        }
+        site.rules[key].value = value;
+        note_dependents(index);
+
+        OptionChange change{place_with(site.application, value), std::string(guard_keys.at(key))};
+        change.writer = change.machine = "h";
+        change.at = unix_now();
+        change.replaces = {{change.writer, commands_}};
+        change.version = ++commands_;
+        change.history.is_complete = true;
+        for (const Options& each : some_guards) {
+            change.history.add(change.key, digests_of(rule_of(each, key)), digests_of(value),
+                               ChangeSource::Set);
+        }
+        for (const Balancer& each : balancers_) {
+            if (!each.registry) continue;
+            change.replaces.merge(each.registry->changes().at(change.option()).versions());
+            each.registry->handle_own_changes(now_, {&change, 1});
+        }
     }
 
     [[nodiscard]] SnapshotMember member_of(std::size_t at) const {
@@ -315,13 +395,14 @@ class Cluster {
     }
 
     [[nodiscard]] std::map<std::size_t, Words> random_words(std::map<std::size_t, Words> said) {
+        const std::size_t guards = some_guards.size() - (has_commands_ ? 0 : password_guards);
         const bool anew = random_.chance(0.5);
         if (anew) said.clear();
         for (std::size_t site = 0; site < sites; ++site) {
             if (anew && random_.chance(0.4)) said[site] = {};
             if (!said.contains(site)) continue;
             said[site].is_out = random_.chance(0.2);
-            if (random_.chance(0.3)) said[site].guard = random_.below(some_guards.size());
+            if (random_.chance(0.3)) said[site].guard = random_.below(guards);
         }
         return said;
     }
@@ -345,7 +426,7 @@ class Cluster {
             if (said == hosts_[at].said.end()) {
                 rule.holders.erase(at);
                 rule.dependents.erase(at);
-            } else if (const auto& value = rule_of(some_guards[said->second.guard], key);
+            } else if (const auto& value = rule_of(site.guard_of(said->second), key);
                        value != Options{}) {
                 if (std::exchange(rule.holders[at], value) != value) rule.value = value;
             } else if (rule.holders.erase(at) > 0) {
@@ -408,10 +489,11 @@ class Cluster {
     void release(std::size_t index) {
         Site& site = sites_[index];
         const std::vector<Words> words = words_of(index);
+        if (words.empty()) site.commands.clear();
         if (words.empty()) end(site);
         for (std::size_t key = 0; key < site.rules.size(); ++key) {
-            const auto has_it = [key](const Words& each) {
-                return rule_of(some_guards[each.guard], key) != Options{};
+            const auto has_it = [&](const Words& each) {
+                return rule_of(site.guard_of(each), key) != Options{};
             };
             if (std::ranges::none_of(words, has_it)) site.rules[key] = {};
         }
@@ -443,6 +525,7 @@ class Cluster {
         const auto remembered =
             parse_snapshot(snapshot, &routing, &stamp).value_or(std::vector<SnapshotMember>());
         registry->restore(now_, remembered, routing, stamp.at);
+        pass_changes_on(1 - index);
         hear(*registry,
              {"peer", *parse_ip("10.0.1.1", 9999), encode_metadata(Role::LoadBalancer, {})->bytes},
              Change::Joined);
@@ -464,6 +547,8 @@ class Cluster {
     }
 
     Random random_;
+    bool has_commands_;
+    std::int64_t commands_ = 0;
     std::vector<Site> sites_;
     std::array<Host, hosts> hosts_{};
     std::array<Balancer, 2> balancers_{};
