@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 #include "sim/world.h"
 
 namespace scrimp::sim {

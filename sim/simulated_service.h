@@ -9,7 +9,7 @@
 
 #include "service/queries/exchange.h"
 #include "service/routing/registry.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "sim/environment.h"
 #include "sim/exchange_checker.h"
 #include "sim/simulated_monitor.h"

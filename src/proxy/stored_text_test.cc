@@ -9,7 +9,7 @@
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
 #include "service/application/metadata.h"
-#include "service/routing/guards.h"
+#include "service/table/guard_record.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {

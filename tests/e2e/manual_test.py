@@ -39,7 +39,7 @@ FIGURES = (
     ("docs/commands.md", "8 KiB header", "runtime/http/server.h", "http_head_bytes_max"),
     ("docs/commands.md", "64 KiB body", "runtime/http/server.h", "http_body_bytes_max"),
     ("docs/commands.md", "4 KiB for actions", "app/api/router.h", "admin_body_bytes_max"),
-    ("docs/health.md", "500 requests", "service/routing/hold_gate.h", "held_requests_max"),
+    ("docs/health.md", "500 requests", "service/upstreams/hold_gate.h", "held_requests_max"),
     ("docs/helpers.md", "last 64 are used", "seed/document.h", "seeds_max"),
     ("docs/helpers.md", "128 KiB of standard output", "seed/helper_protocol.h",
      "helper_answer_bytes_max"),

@@ -4,8 +4,8 @@
 #include "service/queries/backend_report.h"
 #include "service/queries/calls.h"
 #include "service/queries/rotation_report.h"
-#include "service/routing/site_records.h"
-#include "service/routing/ties.h"
+#include "service/sites/site_records.h"
+#include "service/sites/ties.h"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     using namespace scrimp;

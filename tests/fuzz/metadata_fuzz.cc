@@ -8,7 +8,7 @@
 #include "fuzz.h"
 #include "service/application/metadata.h"
 #include "service/routing/registry.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace {
 

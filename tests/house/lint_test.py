@@ -160,12 +160,14 @@ class OlderFiles(unittest.TestCase):
 
     def test_the_list_only_shrinks(self):
         """As far back as the clone has history. A language's files are listed once, when it
-        gets its linter."""
+        gets its linter. A file may move to another folder."""
         later = older_files()
         for commit in git("log", "--first-parent", "--format=%H", "--", OLDER).split():
             earlier = set(git("show", f"{commit}:{OLDER}").splitlines())
             unlisted = {".js", ".go"} - {pathlib.Path(name).suffix for name in earlier}
-            added = {name for name in later - earlier if pathlib.Path(name).suffix not in unlisted}
+            moved = {pathlib.Path(name).name for name in earlier - later}
+            added = {name for name in later - earlier if pathlib.Path(name).suffix not in unlisted
+                     and pathlib.Path(name).name not in moved}
             self.assertEqual(added, set(), f"added after {commit}")
 
 

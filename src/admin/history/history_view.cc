@@ -11,7 +11,7 @@
 #include "admin/views/problems.h"
 #include "admin/views/subject_lookup.h"
 #include "base/strings.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/dates.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"

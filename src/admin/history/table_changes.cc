@@ -9,7 +9,7 @@
 #include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/application/single_option.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "admin/history/hour_record.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/site_key.h"
+#include "service/table/routing_table.h"
+#include "service/table/site_key.h"
 
 namespace scrimp::admin {
 

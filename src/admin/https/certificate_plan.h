@@ -18,7 +18,7 @@
 #include "problems/problem.h"
 #include "proxy/generator/certificates.h"
 #include "service/acme/orders.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
 
 namespace scrimp::admin {
 

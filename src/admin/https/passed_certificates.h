@@ -12,7 +12,7 @@
 #include "admin/https/certificate_plan.h"
 #include "problems/problem.h"
 #include "proxy/generator/certificates.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::admin {
 

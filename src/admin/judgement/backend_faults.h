@@ -7,7 +7,7 @@
 
 #include "admin/judgement/facts.h"
 #include "admin/judgement/unready_containers.h"
-#include "service/routing/upstream_history.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
 

@@ -1,11 +1,11 @@
 // Judges the sites whose login service is down, or admits anonymous visitors
-// (service/routing/login_watch.h).
+// (service/sites/login_watch.h).
 #pragma once
 
 #include <vector>
 
 #include "admin/judgement/site.h"
-#include "service/routing/login_watch.h"
+#include "service/sites/login_watch.h"
 
 namespace scrimp::admin {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "admin/judgement/typed_domain.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::admin {
 namespace {

@@ -11,7 +11,7 @@
 #include "base/endpoint.h"
 #include "problems/cluster_kinds.h"
 #include "problems/site_kinds.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "service/tunnel/addresses.h"
 #include "service/tunnel/served_ports.h"
 

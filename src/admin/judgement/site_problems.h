@@ -9,7 +9,7 @@
 #include "admin/judgement/facts.h"
 #include "problems/problem.h"
 #include "service/application/application.h"
-#include "service/routing/login_watch.h"
+#include "service/sites/login_watch.h"
 
 namespace scrimp::admin {
 

@@ -12,7 +12,7 @@
 #include "admin/judgement/facts.h"
 #include "admin/judgement/tunnel.h"
 #include "problems/problem.h"
-#include "service/routing/login_watch.h"
+#include "service/sites/login_watch.h"
 
 namespace scrimp::admin {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "service/routing/upstream_history.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
 

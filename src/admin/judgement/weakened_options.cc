@@ -9,8 +9,8 @@
 
 #include "problems/node_kinds.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {

@@ -10,8 +10,8 @@
 #include "service/application/local.h"
 #include "service/health/visitor_request.h"
 #include "service/input/site.h"
-#include "service/routing/places.h"
-#include "service/routing/route_matcher.h"
+#include "service/table/places.h"
+#include "service/table/route_matcher.h"
 
 namespace scrimp::admin {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "proxy/generator/generator.h"
 #include "service/health/check.h"
-#include "service/routing/upstream_history.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
 

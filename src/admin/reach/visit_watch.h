@@ -25,8 +25,8 @@
 #include "admin/judgement/notifier.h"
 #include "admin/reach/baseline.h"
 #include "admin/reach/site_visit.h"
-#include "service/routing/outliers.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/upstreams/outliers.h"
 
 namespace scrimp::admin {
 

@@ -15,7 +15,7 @@
 #include "admin/views/subject_lookup.h"
 #include "base/endpoint.h"
 #include "base/result.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::admin {
 

@@ -8,7 +8,7 @@
 #include "admin/views/explain.h"
 #include "base/lines.h"
 #include "base/strings.h"
-#include "service/routing/route_matcher.h"
+#include "service/table/route_matcher.h"
 #include "text/dates.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::admin {
 namespace {

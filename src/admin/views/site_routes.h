@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "admin/views/site_report.h"
-#include "service/routing/site_records.h"
-#include "service/routing/upstream_history.h"
+#include "service/sites/site_records.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
 

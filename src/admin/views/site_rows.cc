@@ -12,8 +12,8 @@
 #include "admin/judgement/site.h"
 #include "admin/judgement/site_problems.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
+#include "service/table/places.h"
 
 namespace scrimp::admin {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "admin/judgement/facts.h"
 #include "proxy/rollout/view.h"
-#include "service/routing/route_index.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::service {
 class Registry;

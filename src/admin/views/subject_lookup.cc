@@ -5,8 +5,8 @@
 
 #include "base/strings.h"
 #include "service/input/site.h"
-#include "service/routing/route_index.h"
-#include "service/routing/route_samples.h"
+#include "service/table/route_index.h"
+#include "service/table/route_samples.h"
 
 namespace scrimp::admin {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "admin/judgement/facts.h"
 #include "base/endpoint.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::admin {
 

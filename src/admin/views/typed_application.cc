@@ -8,8 +8,8 @@
 #include "admin/judgement/typed_domain.h"
 #include "base/quoting.h"
 #include "service/input/site.h"
-#include "service/routing/places.h"
-#include "service/routing/site_key.h"
+#include "service/table/places.h"
+#include "service/table/site_key.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {

@@ -14,7 +14,7 @@
 #include "providers/providers.h"
 #include "runtime/host/own_container.h"
 #include "service/application/access_control.h"
-#include "service/routing/changed_applications.h"
+#include "service/sites/changed_applications.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

@@ -13,8 +13,8 @@
 #include "plan/sites/test_request.h"
 #include "runtime/drivers/health_driver.h"
 #include "runtime/host/log.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

@@ -15,7 +15,7 @@
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/balancer_list.h"
-#include "service/routing/login_watch.h"
+#include "service/sites/login_watch.h"
 
 namespace scrimp::app {
 

@@ -14,7 +14,7 @@
 #include "runtime/loop/timer.h"
 #include "service/application/application.h"
 #include "service/routing/registry.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "swim/types.h"
 
 namespace scrimp::app {

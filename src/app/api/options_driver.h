@@ -13,7 +13,7 @@
 #include "app/api/router.h"
 #include "app/config/reload.h"
 #include "plan/sites/shared_options.h"
-#include "service/routing/container_guards.h"
+#include "service/sites/container_guards.h"
 
 namespace scrimp::app {
 

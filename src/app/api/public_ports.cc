@@ -11,7 +11,7 @@
 #include "problems/node_kinds.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
-#include "service/routing/site_key.h"
+#include "service/table/site_key.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -13,7 +13,7 @@
 #include "runtime/host/idn.h"
 #include "service/input/site.h"
 #include "service/queries/purge.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

@@ -13,7 +13,7 @@
 #include "base/endpoint.h"
 #include "runtime/drivers/health_driver.h"
 #include "service/routing/overruled.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

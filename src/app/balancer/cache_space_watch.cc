@@ -15,7 +15,7 @@
 #include "proxy/generator/cache_folders.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::app {
 namespace {

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "service/routing/lockouts.h"
+#include "service/table/lockouts.h"
 
 namespace scrimp {
 class StructFields;

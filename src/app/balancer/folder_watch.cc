@@ -13,7 +13,7 @@
 #include "app/engines/common/processes.h"
 #include "problems/site_kinds.h"
 #include "runtime/host/file_access.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/shell.h"
 
 namespace scrimp::app {

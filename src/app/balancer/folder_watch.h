@@ -13,7 +13,7 @@
 
 #include "problems/problem.h"
 #include "runtime/host/file_thread.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::app {
 

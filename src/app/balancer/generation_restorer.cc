@@ -8,7 +8,7 @@
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::app {
 namespace {

@@ -5,7 +5,7 @@
 // copy must wait for the certificates, or it would take them away from their sites.
 //
 // A generation also needs a copy if one of its caches has been emptied since. That copy has a new
-// epoch for the cache (service/routing/site_caches.h), so the old responses stay unreachable.
+// epoch for the cache (service/sites/site_caches.h), so the old responses stay unreachable.
 #pragma once
 
 #include <cstdint>

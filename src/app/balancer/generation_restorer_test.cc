@@ -14,7 +14,7 @@
 #include "proxy/generator/stored_text.h"
 #include "proxy/generator/verify.h"
 #include "runtime/loop/loop_test.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::app {
 namespace {

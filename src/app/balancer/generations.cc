@@ -9,7 +9,7 @@
 #include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
-#include "service/routing/guards.h"
+#include "service/table/guard_record.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

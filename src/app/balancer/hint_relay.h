@@ -10,7 +10,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/endpoint.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::app {
 

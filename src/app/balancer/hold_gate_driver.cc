@@ -8,7 +8,7 @@
 #include "proxy/generator/hold.h"
 #include "runtime/host/log.h"
 #include "runtime/host/socket_table.h"
-#include "service/routing/guards.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::app {
 

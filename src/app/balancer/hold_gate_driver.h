@@ -14,8 +14,8 @@
 #include "app/balancer/slot_driver.h"
 #include "runtime/http/server.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/hold_gate.h"
 #include "service/routing/registry.h"
+#include "service/upstreams/hold_gate.h"
 
 namespace scrimp::app {
 

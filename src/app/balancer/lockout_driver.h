@@ -1,5 +1,5 @@
 // Closes a site's long-lived connections when the proxy has loaded a change that locks somebody out
-// (service/routing/lockouts.h).
+// (service/table/lockouts.h).
 //
 // Each target is swept repeatedly, with growing pauses, until its old connections are gone
 // (connection_sweep.h). Unfinished sweeps and former targets are stored in NODE.lockouts.json, so
@@ -20,7 +20,7 @@
 #include "app/balancer/proxy_files.h"
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/lockouts.h"
+#include "service/table/lockouts.h"
 
 namespace scrimp::service {
 class Registry;

@@ -9,7 +9,7 @@
 
 #include "base/time.h"
 #include "runtime/host/socket_table.h"
-#include "service/routing/lockouts.h"
+#include "service/table/lockouts.h"
 
 namespace scrimp::app {
 

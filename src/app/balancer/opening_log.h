@@ -1,4 +1,4 @@
-// Logs each site that loses a guard (service/routing/openings.h), and keeps the latest for
+// Logs each site that loses a guard (service/sites/openings.h), and keeps the latest for
 // `notify`.
 #pragma once
 
@@ -7,7 +7,7 @@
 
 #include "admin/judgement/notifier.h"
 #include "runtime/host/log.h"
-#include "service/routing/openings.h"
+#include "service/sites/openings.h"
 
 namespace scrimp::service {
 class Registry;

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "service/health/visitor_request.h"
-#include "service/routing/overload.h"
 #include "service/routing/registry.h"
+#include "service/upstreams/overload.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

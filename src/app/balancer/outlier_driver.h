@@ -15,7 +15,7 @@
 
 #include "runtime/drivers/health_driver.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/outliers.h"
+#include "service/upstreams/outliers.h"
 
 namespace scrimp::service {
 class Registry;

@@ -11,8 +11,8 @@
 #include "proxy/generator/early_hints.h"
 #include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
-#include "service/routing/guards.h"
 #include "service/routing/registry.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::app {
 namespace {

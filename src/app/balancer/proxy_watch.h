@@ -16,7 +16,7 @@
 #include "runtime/host/file_thread.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::app {
 

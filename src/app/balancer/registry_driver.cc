@@ -11,7 +11,7 @@
 #include "problems/node_kinds.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/application/access_control.h"
-#include "service/routing/release_obstacle.h"
+#include "service/sites/release_obstacle.h"
 #include "text/text_format.h"
 
 namespace scrimp::app {

@@ -15,7 +15,7 @@
 #include "base/result.h"
 #include "proxy/generator/generator.h"
 #include "proxy/rollout/rollout.h"
-#include "service/routing/address_claims.h"
+#include "service/members/address_claims.h"
 
 namespace scrimp::app {
 

@@ -16,7 +16,7 @@
 #include "runtime/host/file_thread.h"
 #include "runtime/host/socket_table.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/upstream_history.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::app {
 

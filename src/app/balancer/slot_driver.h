@@ -12,7 +12,7 @@
 
 #include "base/result.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/request_queue.h"
+#include "service/upstreams/request_queue.h"
 
 namespace scrimp::app {
 

@@ -18,7 +18,7 @@
 #include "base/endpoint.h"
 #include "base/result.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::app {
 

@@ -7,7 +7,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "service/application/option_rows.h"
-#include "service/routing/guards.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::app {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "runtime/host/log.h"
 #include "service/application/conditions.h"
-#include "service/routing/upstream_history.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::app {
 

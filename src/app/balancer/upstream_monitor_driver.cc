@@ -10,8 +10,8 @@
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
-#include "service/routing/overload.h"
 #include "service/routing/registry.h"
+#include "service/upstreams/overload.h"
 
 namespace scrimp::app {
 

@@ -19,9 +19,9 @@
 #include "runtime/drivers/port_prober.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/upstream_history.h"
 #include "service/routing/upstream_monitor.h"
+#include "service/table/routing_table.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::app {
 

@@ -8,7 +8,7 @@
 #include "service/admission/invitation_exchange.h"
 #include "service/application/access_control.h"
 #include "service/application/options_json.h"
-#include "service/routing/balancer_guards.h"
+#include "service/members/balancer_guards.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"

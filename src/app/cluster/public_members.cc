@@ -12,7 +12,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/stored_file.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "wire/packet.h"
 
 namespace scrimp::app {

@@ -7,7 +7,7 @@
 #include "app/state/state_files.h"
 #include "base/scratch_directory_test.h"
 #include "runtime/host/files.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 namespace {

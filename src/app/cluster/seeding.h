@@ -17,7 +17,7 @@
 #include "runtime/drivers/seed_driver.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "seed/keeper.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 

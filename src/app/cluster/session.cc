@@ -13,7 +13,7 @@
 #include "runtime/loop/timer.h"
 #include "service/application/metadata.h"
 #include "service/routing/registry.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 

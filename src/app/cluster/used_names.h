@@ -11,7 +11,7 @@
 
 #include "admin/judgement/facts.h"
 #include "service/admission/used_name.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
 #include "service/tunnel/peers.h"
 #include "swim/types.h"
 

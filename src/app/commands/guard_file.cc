@@ -13,7 +13,7 @@
 #include "app/config/sections.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
-#include "service/routing/container_guards.h"
+#include "service/sites/container_guards.h"
 
 namespace scrimp::app {
 

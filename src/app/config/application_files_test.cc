@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "app/config/fields.h"
-#include "service/routing/container_guards.h"
+#include "service/sites/container_guards.h"
 
 namespace scrimp::app {
 namespace {

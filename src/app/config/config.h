@@ -31,10 +31,10 @@
 #include "service/application/application.h"
 #include "service/application/metadata.h"
 #include "service/entrance/records.h"
-#include "service/routing/policy.h"
-#include "service/routing/upstream_history.h"
+#include "service/members/policy.h"
 #include "service/routing/upstream_monitor.h"
 #include "service/tunnel/addresses.h"
+#include "service/upstreams/upstream_history.h"
 #include "swim/config.h"
 
 namespace scrimp::app {

@@ -16,7 +16,7 @@
 namespace scrimp::app {
 
 inline constexpr const char* usual_container_file = "containers.json";
-/// Has the guards that commands have given to containers (service/routing/container_guards.h).
+/// Has the guards that commands have given to containers (service/sites/container_guards.h).
 inline constexpr const char* container_guards_file = "containers.guards";
 
 /// A host port that leads to the container port of an application.

@@ -15,8 +15,8 @@
 #include "base/result.h"
 #include "problems/problem.h"
 #include "service/admission/admission.h"
+#include "service/members/policy.h"
 #include "service/queries/acme.h"
-#include "service/routing/policy.h"
 #include "text/json.h"
 
 namespace scrimp::app {

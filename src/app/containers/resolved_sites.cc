@@ -12,7 +12,7 @@
 #include "app/containers/site_keys.h"
 #include "base/strings.h"
 #include "plan/containers/foreign_guards.h"
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 #include "text/json_fields.h"
 
 namespace scrimp::app {

@@ -4,7 +4,7 @@
 #include "app/monitor/history_routes.h"
 #include "app/state/state_directory.h"
 #include "plan/sites/file_review.h"
-#include "service/routing/changed_applications.h"
+#include "service/sites/changed_applications.h"
 
 namespace scrimp::app {
 

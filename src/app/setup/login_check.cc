@@ -11,7 +11,7 @@
 #include "app/setup/site_change.h"
 #include "base/strings.h"
 #include "plan/sites/review.h"
-#include "service/routing/login_watch.h"
+#include "service/sites/login_watch.h"
 #include "text/url.h"
 
 namespace scrimp::app {

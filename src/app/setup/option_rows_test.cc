@@ -19,9 +19,9 @@
 #include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/queries/calls.h"
-#include "service/routing/guards.h"
 #include "service/routing/registry_fixture_test.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_records.h"
+#include "service/table/guard_record.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

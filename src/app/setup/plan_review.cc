@@ -11,7 +11,7 @@
 #include "base/sorted.h"
 #include "plan/sites/dropped_guards.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/changed_applications.h"
+#include "service/sites/changed_applications.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"
 

@@ -7,7 +7,7 @@
 
 #include "app/config/fields.h"
 #include "plan/sites/dropped_guards.h"
-#include "service/routing/changed_applications.h"
+#include "service/sites/changed_applications.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

@@ -19,7 +19,7 @@
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::app {
 namespace {

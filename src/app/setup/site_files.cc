@@ -8,7 +8,7 @@
 #include "app/setup/login_check.h"
 #include "service/application/local.h"
 #include "service/application/metadata.h"
-#include "service/routing/changed_applications.h"
+#include "service/sites/changed_applications.h"
 #include "text/text_format.h"
 #include "text/url.h"
 

@@ -14,7 +14,7 @@
 #include "service/acme/steps.h"
 #include "service/application/local.h"
 #include "service/input/site.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::app {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 

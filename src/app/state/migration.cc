@@ -6,9 +6,9 @@
 #include "app/state/state_directory.h"
 #include "runtime/host/files.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
-#include "service/routing/site_records.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/site_records.h"
+#include "service/sites/snapshot.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 namespace {

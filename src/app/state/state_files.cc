@@ -22,7 +22,7 @@
 #include "service/application/access_control.h"
 #include "service/application/conditions.h"
 #include "service/application/options_json.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "swim/types.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"

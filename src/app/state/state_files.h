@@ -19,15 +19,15 @@
 #include "runtime/host/file_thread.h"
 #include "runtime/loop/timer.h"
 #include "service/application/application.h"
+#include "service/members/policy.h"
 #include "service/queries/decisions.h"
 #include "service/queries/delivery.h"
-#include "service/routing/policy.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::app {
 
 // Keeps the known members in the state directory across restarts. The format is in
-// service/routing/snapshot.h.
+// service/sites/snapshot.h.
 //
 // The file is replaced atomically and in the background, at most once in snapshot_write_pause.
 // Changes that a crash loses are learned again from the cluster. Access rules may not be, so they

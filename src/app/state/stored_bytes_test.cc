@@ -4,7 +4,7 @@
 
 #include "admin/judgement/offline.h"
 #include "service/queries/decisions.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {

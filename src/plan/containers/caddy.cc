@@ -12,7 +12,7 @@
 #include "base/strings.h"
 #include "plan/containers/caddy_directives.h"
 #include "plan/containers/rule.h"
-#include "service/routing/route_matcher.h"
+#include "service/table/route_matcher.h"
 
 namespace scrimp::plan {
 namespace {

@@ -8,8 +8,8 @@
 #include "plan/containers/entry_points.h"
 #include "plan/containers/middlewares.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
-#include "service/routing/route_matcher.h"
+#include "service/table/places.h"
+#include "service/table/route_matcher.h"
 
 namespace scrimp::plan {
 namespace {

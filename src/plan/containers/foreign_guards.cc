@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/strings.h"
-#include "service/routing/route_index.h"
-#include "service/routing/route_samples.h"
+#include "service/table/route_index.h"
+#include "service/table/route_samples.h"
 #include "text/json_fields.h"
 
 namespace scrimp::plan {

@@ -11,9 +11,9 @@
 #include "service/application/access_control.h"
 #include "service/application/page_path.h"
 #include "service/input/site.h"
-#include "service/routing/folder_urls.h"
-#include "service/routing/places.h"
-#include "service/routing/route_samples.h"
+#include "service/table/folder_urls.h"
+#include "service/table/places.h"
+#include "service/table/route_samples.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "plan/sites/evaluation.h"
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::plan {
 

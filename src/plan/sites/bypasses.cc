@@ -11,7 +11,7 @@
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
 #include "service/application/local.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 namespace {

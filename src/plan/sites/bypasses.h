@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "plan/sites/evaluation.h"
-#include "service/routing/backend_view.h"
-#include "service/routing/route_index.h"
+#include "service/members/backend_view.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::plan {
 

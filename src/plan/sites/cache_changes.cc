@@ -7,9 +7,9 @@
 
 #include "plan/sites/evaluation.h"
 #include "service/input/site.h"
-#include "service/routing/places.h"
-#include "service/routing/route_index.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/table/places.h"
+#include "service/table/route_index.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

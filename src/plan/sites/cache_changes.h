@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::plan {
 

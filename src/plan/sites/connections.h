@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "base/endpoint.h"
-#include "service/routing/policy.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/upstream_history.h"
+#include "service/members/policy.h"
+#include "service/table/routing_table.h"
+#include "service/upstreams/upstream_history.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::plan {

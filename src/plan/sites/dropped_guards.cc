@@ -7,8 +7,8 @@
 
 #include "service/application/access_control.h"
 #include "service/application/guard_rules.h"
-#include "service/routing/openings.h"
-#include "service/routing/route_index.h"
+#include "service/sites/openings.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::plan {
 namespace {

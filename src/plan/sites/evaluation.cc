@@ -7,10 +7,10 @@
 #include "admin/views/site_routes.h"
 #include "plan/sites/access_changes.h"
 #include "plan/sites/bypasses.h"
-#include "service/routing/login_watch.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
-#include "service/routing/route_index.h"
+#include "service/sites/login_watch.h"
+#include "service/table/places.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::plan {
 namespace {

@@ -12,10 +12,10 @@
 #include "plan/sites/cache_changes.h"
 #include "service/application/application.h"
 #include "service/application/refusal_kind.h"
-#include "service/routing/change_recorder.h"
+#include "service/members/policy.h"
 #include "service/routing/overruled.h"
-#include "service/routing/policy.h"
-#include "service/routing/site_key.h"
+#include "service/sites/change_recorder.h"
+#include "service/table/site_key.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

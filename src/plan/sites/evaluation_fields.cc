@@ -1,8 +1,8 @@
 // The JSON form of proposals and evaluations.
 #include "plan/sites/evaluation.h"
 #include "service/application/metadata.h"
-#include "service/routing/site_memory.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_memory.h"
+#include "service/sites/site_records.h"
 
 namespace scrimp::plan {
 

@@ -15,7 +15,7 @@
 #include "service/application/application.h"
 #include "service/files/application_reader.h"
 #include "service/input/site.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
 
 namespace scrimp::plan {
 

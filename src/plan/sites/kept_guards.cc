@@ -12,7 +12,7 @@
 #include "plan/sites/shared_options.h"
 #include "service/application/access_control.h"
 #include "service/application/options_json.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 namespace {

@@ -8,7 +8,7 @@
 #include "base/strings.h"
 #include "plan/sites/path_inheritance.h"
 #include "service/application/options.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/text_format.h"

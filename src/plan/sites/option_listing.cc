@@ -8,7 +8,7 @@
 #include "base/strings.h"
 #include "plan/sites/selection.h"
 #include "plan/sites/shared_options.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_writer.h"
 #include "text/shell.h"
 #include "text/text_format.h"

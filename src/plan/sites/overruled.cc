@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -5,7 +5,7 @@
 
 #include "plan/sites/list_edit.h"
 #include "plan/sites/path_inheritance.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "service/application/options_json.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -8,7 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/sorted.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

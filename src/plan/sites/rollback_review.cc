@@ -11,9 +11,9 @@
 #include "plan/sites/review.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
-#include "service/routing/guards.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
+#include "service/table/guard_record.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -10,7 +10,7 @@
 #include "plan/sites/own_paths.h"
 #include "plan/sites/upstream_host.h"
 #include "service/application/option_rows.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

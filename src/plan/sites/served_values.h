@@ -6,8 +6,8 @@
 
 #include "plan/sites/facts.h"
 #include "plan/sites/site_plan.h"
-#include "service/routing/change_recorder.h"
 #include "service/routing/overruled.h"
+#include "service/sites/change_recorder.h"
 
 namespace scrimp::plan {
 

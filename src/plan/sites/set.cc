@@ -17,7 +17,7 @@
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/text_format.h"
 

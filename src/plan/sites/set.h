@@ -11,7 +11,7 @@
 #include "plan/sites/selection.h"
 #include "plan/sites/site_plan.h"
 #include "service/input/site.h"
-#include "service/routing/change_recorder.h"
+#include "service/sites/change_recorder.h"
 
 namespace scrimp::plan {
 

@@ -13,8 +13,8 @@
 #include "service/application/options_json.h"
 #include "service/application/single_option.h"
 #include "service/input/site.h"
-#include "service/routing/changed_applications.h"
-#include "service/routing/places.h"
+#include "service/sites/changed_applications.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/text_format.h"
 

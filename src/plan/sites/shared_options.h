@@ -7,7 +7,7 @@
 
 #include "plan/sites/application_file.h"
 #include "problems/problem.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_records.h"
 
 namespace scrimp::plan {
 

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 

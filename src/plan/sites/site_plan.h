@@ -9,7 +9,7 @@
 
 #include "plan/sites/application_file.h"
 #include "service/application/application.h"
-#include "service/routing/site_key.h"
+#include "service/table/site_key.h"
 
 namespace scrimp::plan {
 

@@ -13,8 +13,8 @@
 #include "service/application/local.h"
 #include "service/application/page_path.h"
 #include "service/health/visitor_request.h"
-#include "service/routing/places.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 namespace {

@@ -11,8 +11,8 @@
 #include "service/application/local.h"
 #include "service/health/visitor_request.h"
 #include "service/input/site.h"
-#include "service/routing/places.h"
-#include "service/routing/site_key.h"
+#include "service/table/places.h"
+#include "service/table/site_key.h"
 
 namespace scrimp::plan {
 namespace {

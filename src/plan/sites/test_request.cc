@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/replace.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::plan {
 namespace {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "plan/sites/own_paths.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {

@@ -44,8 +44,8 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/secrets.h"
-#include "service/routing/login_services.h"
-#include "service/routing/places.h"
+#include "service/table/login_services.h"
+#include "service/table/places.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

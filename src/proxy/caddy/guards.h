@@ -2,7 +2,7 @@
 #pragma once
 
 #include "proxy/generator/generator.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

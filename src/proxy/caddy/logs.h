@@ -5,7 +5,7 @@
 
 #include "proxy/generator/generator.h"
 #include "proxy/generator/table_diff.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

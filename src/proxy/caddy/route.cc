@@ -27,7 +27,7 @@
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
 #include "service/application/access_control.h"
-#include "service/routing/request_queue.h"
+#include "service/upstreams/request_queue.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

@@ -11,7 +11,7 @@
 #include "base/endpoint.h"
 #include "proxy/generator/folder_rules.h"
 #include "proxy/generator/generator.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::proxy {
 

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

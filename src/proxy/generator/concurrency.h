@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "service/application/application.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

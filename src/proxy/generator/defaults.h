@@ -15,7 +15,7 @@
 #include "base/time.h"
 #include "service/application/application.h"
 #include "service/application/options.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy {
 

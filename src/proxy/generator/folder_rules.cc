@@ -11,7 +11,7 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "service/application/page_path.h"
-#include "service/routing/folder_urls.h"
+#include "service/table/folder_urls.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::proxy {
 

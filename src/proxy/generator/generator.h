@@ -22,7 +22,7 @@
 #include "proxy/generator/table_diff.h"
 #include "proxy/generator/text.h"
 #include "proxy/generator/traffic.h"
-#include "service/routing/policy.h"
+#include "service/members/policy.h"
 
 namespace scrimp::proxy {
 

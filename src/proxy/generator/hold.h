@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "service/application/conditions.h"
-#include "service/routing/request_queue.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
+#include "service/upstreams/request_queue.h"
 
 namespace scrimp::proxy {
 

@@ -15,7 +15,7 @@
 #include "proxy/generator/shared_certificates.h"
 #include "service/application/metadata.h"
 #include "service/application/option_values.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 #include "text/json.h"
 
 namespace scrimp::proxy {

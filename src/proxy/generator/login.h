@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "service/application/options.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

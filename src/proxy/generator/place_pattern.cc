@@ -6,7 +6,7 @@
 #include "base/replace.h"
 #include "proxy/generator/prefix.h"
 #include "service/application/page_path.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "service/routing/route_matcher.h"
+#include "service/table/route_matcher.h"
 
 namespace scrimp::proxy {
 

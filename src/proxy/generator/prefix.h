@@ -10,7 +10,7 @@
 #include "base/replace.h"
 #include "service/application/folder_prefix.h"
 #include "service/application/options.h"
-#include "service/routing/route_matcher.h"
+#include "service/table/route_matcher.h"
 
 namespace scrimp::proxy {
 

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "proxy/generator/prefix.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/url.h"
 
 namespace scrimp::proxy {

@@ -6,7 +6,7 @@
 #include "base/replace.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
-#include "service/routing/openings.h"
+#include "service/sites/openings.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -20,7 +20,7 @@
 
 #include "base/time.h"
 #include "proxy/generator/table_diff.h"
-#include "service/routing/outliers.h"
+#include "service/upstreams/outliers.h"
 
 namespace scrimp::proxy {
 

@@ -4,7 +4,7 @@
 
 #include "proxy/generator/concurrency.h"
 #include "proxy/haproxy/rules.h"
-#include "service/routing/request_queue.h"
+#include "service/upstreams/request_queue.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -55,7 +55,7 @@
 #include "proxy/haproxy/passwords.h"
 #include "proxy/haproxy/rules.h"
 #include "proxy/haproxy/tls.h"
-#include "service/routing/login_services.h"
+#include "service/table/login_services.h"
 
 namespace scrimp::proxy {
 namespace {

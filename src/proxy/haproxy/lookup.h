@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "proxy/generator/text.h"
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::proxy {
 

@@ -14,8 +14,8 @@
 #include "proxy/haproxy/backend.h"
 #include "proxy/haproxy/lookup.h"
 #include "service/application/application.h"
-#include "service/routing/places.h"
-#include "service/routing/routing_table.h"
+#include "service/table/places.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

@@ -14,7 +14,7 @@
 #include "proxy/nginx/loopback.h"
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/variables.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -15,8 +15,8 @@
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/loopback.h"
-#include "service/routing/places.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "proxy/generator/text.h"
 #include "proxy/nginx/site_values.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

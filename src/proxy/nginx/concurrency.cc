@@ -10,7 +10,7 @@
 #include "proxy/generator/hold.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/variables.h"
-#include "service/routing/policy.h"
+#include "service/members/policy.h"
 
 namespace scrimp::proxy {
 namespace {

@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::proxy {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "proxy/generator/generator.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy {
 

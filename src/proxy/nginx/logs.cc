@@ -15,7 +15,7 @@
 #include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/variables.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {

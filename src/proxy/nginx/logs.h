@@ -7,7 +7,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

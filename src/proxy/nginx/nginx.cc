@@ -67,7 +67,7 @@
 #include "proxy/nginx/upstream_names.h"
 #include "proxy/nginx/upstreams.h"
 #include "proxy/nginx/variables.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::proxy {
 namespace {

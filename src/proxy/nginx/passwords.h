@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "proxy/generator/generator.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

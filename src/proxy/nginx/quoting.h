@@ -10,7 +10,7 @@
 #include "base/time.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/text.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy {
 

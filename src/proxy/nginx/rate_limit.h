@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "proxy/generator/text.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

@@ -15,8 +15,8 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/domains.h"
-#include "service/routing/places.h"
-#include "service/routing/routing_table.h"
+#include "service/table/places.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

@@ -15,9 +15,9 @@
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/site_values.h"
 #include "proxy/nginx/underscores.h"
-#include "service/routing/login_services.h"
-#include "service/routing/places.h"
-#include "service/routing/routing_table.h"
+#include "service/table/login_services.h"
+#include "service/table/places.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

@@ -11,7 +11,7 @@
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/domains.h"
 #include "proxy/nginx/sites.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

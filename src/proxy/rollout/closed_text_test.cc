@@ -1,4 +1,4 @@
-// What each engine makes of places that are closed (service/routing/places.h); that a
+// What each engine makes of places that are closed (service/table/places.h); that a
 // request for one is answered with 503 the end-to-end tests prove.
 #include <gtest/gtest.h>
 

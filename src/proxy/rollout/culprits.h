@@ -11,7 +11,7 @@
 
 #include "proxy/generator/table_diff.h"
 #include "proxy/rollout/view.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::proxy {
 

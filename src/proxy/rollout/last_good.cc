@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "proxy/rollout/phase.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::proxy::rollout {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "proxy/generator/input_note.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::proxy::rollout {
 

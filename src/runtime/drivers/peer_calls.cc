@@ -8,7 +8,7 @@
 #include <boost/asio/post.hpp>
 
 #include "runtime/loop/kernel_random.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::runtime {
 

@@ -155,7 +155,7 @@ struct Options {
     /// The primaries and the standbys use the same data. Like `standby`, no route has this option.
     std::optional<bool> shared_data{};
     /// Not an option. A backend announces its TLS target here as NAME:PORT. In a route, this is the
-    /// TLS server name, if it differs from the Host header (service/routing/trusted_targets.h).
+    /// TLS server name, if it differs from the Host header (service/upstreams/trusted_targets.h).
     std::string tls_name{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };

@@ -12,7 +12,7 @@
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/application/page_path.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 #include "text/json_fields.h"
 
 namespace scrimp::service {

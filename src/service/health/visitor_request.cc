@@ -11,7 +11,8 @@ namespace scrimp::service {
 namespace {
 
 /// Only the balancers know whether a target with a host name must have a trusted certificate
-/// (service/routing/trusted_targets.h). The check of the site's own machine may reach an impostor.
+/// (service/upstreams/trusted_targets.h). The check of the site's own machine may reach an
+/// impostor.
 bool may_reach_impostor(const Check& check, const Options& options) {
     const std::string& host = options.application_host;
     return check.tls && options.verify_backend != false && !host.empty() && host != "localhost" &&

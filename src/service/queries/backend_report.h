@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "problems/problem.h"
+#include "service/members/refusal.h"
 #include "service/queries/delivery.h"
-#include "service/routing/refusal.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -4,7 +4,7 @@
 
 #include "service/queries/message.h"
 #include "service/queries/message_fields.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_records.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 

@@ -8,7 +8,7 @@
 #include "service/application/single_option.h"
 #include "service/queries/change_cluster_test.h"
 #include "service/routing/model_seeds_test.h"
-#include "service/routing/route_index.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::service {
 namespace {

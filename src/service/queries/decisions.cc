@@ -5,7 +5,7 @@
 #include <string_view>
 #include <tuple>
 
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
 #include "swim/types.h"
 #include "text/struct_fields.h"
 

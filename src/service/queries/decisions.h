@@ -5,7 +5,7 @@
 //                              "reason":"new disk","version":1790000000000}]}
 //
 // Of two decisions about the same thing the one with the higher version wins, as in
-// service/routing/site_memory.h. One that is taken back stays as a record that is not `on`.
+// service/sites/site_memory.h. One that is taken back stays as a record that is not `on`.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "service/routing/policy.h"
+#include "service/members/policy.h"
 #include "text/json.h"
 
 namespace scrimp::service {

@@ -7,7 +7,7 @@
 // It asks all balancers in rounds (rotation_report.h). A deployment asks them for the turn in the
 // order of their names, each after the one before has granted it, so two cannot block each other.
 // If no other backend is healthy, balancers hold new requests from the drain until the health check
-// succeeds (service/routing/hold_gate.h).
+// succeeds (service/upstreams/hold_gate.h).
 #pragma once
 
 #include <cstdint>

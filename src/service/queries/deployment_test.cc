@@ -12,7 +12,7 @@
 #include "problems/proxy_kinds.h"
 #include "service/queries/calls.h"
 #include "service/queries/decisions.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_records.h"
 
 namespace scrimp::service {
 namespace {

@@ -24,7 +24,7 @@
 #include "base/bytes.h"
 #include "base/machine.h"
 #include "service/application/metadata.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 #include "swim/types.h"
 
 namespace scrimp::service {

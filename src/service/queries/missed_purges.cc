@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
 
 namespace scrimp::service {
 

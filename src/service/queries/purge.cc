@@ -6,8 +6,8 @@
 
 #include "base/lines.h"
 #include "base/strings.h"
-#include "service/routing/route_index.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
+#include "service/table/route_index.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {

@@ -11,7 +11,7 @@
 
 #include "base/result.h"
 #include "service/queries/delivery.h"
-#include "service/routing/routing_table.h"
+#include "service/table/routing_table.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "service/routing/route_samples.h"
+#include "service/table/route_samples.h"
 
 namespace scrimp::service {
 namespace {

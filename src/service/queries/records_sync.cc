@@ -7,7 +7,7 @@
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
 #include "service/routing/registry.h"
-#include "service/routing/site_records.h"
+#include "service/sites/site_records.h"
 #include "text/json_fields.h"
 
 namespace scrimp::service {

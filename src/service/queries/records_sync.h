@@ -1,5 +1,5 @@
 // Keeps what nodes remember equal, as a Machine: decisions about machines (decisions.h) on every
-// node, and the records of sites (service/routing/site_memory.h) on balancers.
+// node, and the records of sites (service/sites/site_memory.h) on balancers.
 //
 // A node only takes what it has fetched itself, since only an answer proves its sender (calls.h).
 // It fetches from each balancer that it meets, from its first other members, and from any member
@@ -22,11 +22,11 @@
 #include <vector>
 
 #include "base/machine.h"
+#include "service/members/balancer_guards.h"
 #include "service/queries/balancer_list.h"
 #include "service/queries/decisions.h"
 #include "service/queries/delivery.h"
-#include "service/routing/balancer_guards.h"
-#include "service/routing/site_memory.h"
+#include "service/sites/site_memory.h"
 
 namespace scrimp::service {
 

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "service/application/local.h"
-#include "service/routing/guards.h"
-#include "service/routing/policy.h"
+#include "service/members/policy.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::service {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "service/routing/lockouts.h"
-#include "service/routing/upstream_history.h"
+#include "service/table/lockouts.h"
+#include "service/upstreams/upstream_history.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -11,8 +11,8 @@
 #include <string>
 
 #include "base/machine.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
+#include "service/table/routing_table.h"
 
 namespace scrimp::service {
 

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "service/application/access_control.h"
-#include "service/routing/guards.h"
 #include "service/routing/registry.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::service {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::service {
 

@@ -16,10 +16,10 @@
 #include "base/random.h"
 #include "service/application/option_rows.h"
 #include "service/application/single_option.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
-#include "service/routing/site_records.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/site_records.h"
+#include "service/sites/snapshot.h"
+#include "service/table/places.h"
 
 namespace scrimp::service::model {
 

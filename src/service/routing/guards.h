@@ -12,8 +12,8 @@
 
 #include "base/result.h"
 #include "service/application/application.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/site_key.h"
+#include "service/table/routing_table.h"
+#include "service/table/site_key.h"
 
 namespace scrimp::service {
 
@@ -54,33 +54,5 @@ class StandingGuards {
 
 /// Makes the options as strict as they are with all guards together.
 void enforce(Options& options, const std::vector<const StandingGuard*>& guards);
-
-// The guards of one routing table, kept so that an operator who goes back to it learns which guards
-// would be lost.
-
-/// The places and guards of the table as JSON: `{"routes":[…],"closed":[…]}`, with applications as
-/// they are announced. Closed places take their guards from `guarded`, which has single sites.
-[[nodiscard]] std::string render_guard_record(const RoutingTable& table,
-                                              const std::vector<Application>& guarded = {});
-/// The routes have no upstreams. Applications that cannot be read are left out.
-[[nodiscard]] Result<RoutingTable> parse_guard_record(std::string_view text);
-
-/// Returns the endpoint, folder or socket that receives the requests. It is empty if there is none.
-[[nodiscard]] std::string target_address(const Application& application, const Endpoint& endpoint);
-/// Returns the pairs of a lower-case name and a target_address() in a guard record. Versions before
-/// 0.4 did not record them.
-[[nodiscard]] std::optional<std::set<std::pair<std::string, std::string>>> recorded_targets(
-    std::string_view record);
-
-/// Enough for 5,000 new domains beside a wildcard with 100 paths.
-inline constexpr std::size_t compared_places_max = 600'000;
-
-/// Names each application that would have a place of `present` with a weaker guard if `earlier`
-/// were served: "admin at shop.example/admin (allow, basic-auth)". `present.closed` has the guards
-/// of closed applications too. A place that `earlier` answers with 503 or not at all is not lost.
-/// After `most` places, the last text says that there may be others.
-[[nodiscard]] std::vector<std::string> lost_guards(const RoutingTable& present,
-                                                   const RoutingTable& earlier,
-                                                   std::size_t most = compared_places_max);
 
 }  // namespace scrimp::service

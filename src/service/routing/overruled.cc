@@ -4,7 +4,7 @@
 
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
-#include "service/routing/places.h"
+#include "service/table/places.h"
 
 namespace scrimp::service {
 namespace {

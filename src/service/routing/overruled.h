@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "service/routing/changed_applications.h"
-#include "service/routing/upstream_history.h"
+#include "service/sites/changed_applications.h"
+#include "service/upstreams/upstream_history.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {

@@ -3,17 +3,17 @@
 // Traffic: an application's traffic goes to its healthy backends. Their condition is what they
 // announce (service/application/conditions.h), unless this balancer found something else
 // (handle_unavailable) or its operator put them into maintenance (set_maintenance).
-// service/routing/upstream_history.h chooses among them, with slow start and damping. A suspected
+// service/upstreams/upstream_history.h chooses among them, with slow start and damping. A suspected
 // member stays routed until a probe finds something: the proxy's own retry costs less than false
 // alarms would.
 //
-// Standbys: service/routing/failovers.h decides first whether the regular backends or the standbys
+// Standbys: service/sites/failovers.h decides first whether the regular backends or the standbys
 // of an application take part in that choice.
 //
 // Claims: backends that are starting (first checks under way) or draining do not count for their
 // application's claim.
 //
-// Closed places (service/routing/places.h): an application without a usable backend loses
+// Closed places (service/table/places.h): an application without a usable backend loses
 // its route but keeps its name and domains, which are closed. The same happens to applications that
 // this balancer does not support and, to sites whose last backend is gone (site_memory.h).
 //
@@ -23,7 +23,7 @@
 //
 // Refusals: the operator decides which member may announce what (service/admission/admission.h).
 // Anything else is refused like any other fault, and so is a member that does not run at its
-// address (service/routing/address_claims.h).
+// address (service/members/address_claims.h).
 //
 // Restart: the registry starts with the remembered backends (restore), so a restarted balancer
 // never empties a running configuration. A remembered backend stays routed until the cluster

@@ -2,8 +2,8 @@
 #include <iterator>
 #include <utility>
 
-#include "service/routing/places.h"
 #include "service/routing/registry_state.h"
+#include "service/table/places.h"
 
 namespace scrimp::service {
 

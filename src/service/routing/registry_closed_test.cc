@@ -4,8 +4,8 @@
 
 #include "service/application/metadata.h"
 #include "service/routing/closed_places_test.h"
-#include "service/routing/login_services.h"
 #include "service/routing/registry.h"
+#include "service/table/login_services.h"
 
 namespace scrimp::service {
 namespace {

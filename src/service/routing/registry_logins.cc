@@ -4,10 +4,10 @@
 #include <set>
 
 #include "base/sorted.h"
-#include "service/routing/login_services.h"
-#include "service/routing/login_watch.h"
-#include "service/routing/places.h"
 #include "service/routing/registry_state.h"
+#include "service/sites/login_watch.h"
+#include "service/table/login_services.h"
+#include "service/table/places.h"
 
 namespace scrimp::service {
 namespace {

@@ -13,11 +13,12 @@
 #include <vector>
 
 #include "service/application/announced_backend.h"
-#include "service/routing/failovers.h"
-#include "service/routing/login_services.h"
-#include "service/routing/overload.h"
 #include "service/routing/registry.h"
 #include "service/routing/route_builder.h"
+#include "service/sites/failovers.h"
+#include "service/table/guard_record.h"
+#include "service/table/login_services.h"
+#include "service/upstreams/overload.h"
 
 namespace scrimp::service {
 

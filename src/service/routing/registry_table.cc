@@ -4,9 +4,9 @@
 
 #include "base/strings.h"
 #include "service/application/access_control.h"
-#include "service/routing/places.h"
 #include "service/routing/registry_state.h"
-#include "service/routing/route_index.h"
+#include "service/table/places.h"
+#include "service/table/route_index.h"
 
 namespace scrimp::service {
 namespace {

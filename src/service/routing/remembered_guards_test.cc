@@ -4,8 +4,8 @@
 #include "service/application/access_control.h"
 #include "service/queries/list_fixture_test.h"
 #include "service/routing/closed_places_test.h"
-#include "service/routing/places.h"
 #include "service/routing/registry.h"
+#include "service/table/places.h"
 #include "text/json.h"
 
 namespace scrimp::service {

@@ -18,8 +18,8 @@
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
 #include "service/application/local.h"
-#include "service/routing/places.h"
-#include "service/routing/site_caches.h"
+#include "service/sites/site_caches.h"
+#include "service/table/places.h"
 #include "text/text_format.h"
 
 namespace scrimp::service {

@@ -16,13 +16,13 @@
 
 #include "base/endpoint.h"
 #include "service/application/application.h"
+#include "service/members/policy.h"
+#include "service/members/refusal.h"
 #include "service/routing/guards.h"
-#include "service/routing/policy.h"
-#include "service/routing/refusal.h"
-#include "service/routing/routing_table.h"
-#include "service/routing/site_memory.h"
-#include "service/routing/ties.h"
-#include "service/routing/upstream_history.h"
+#include "service/sites/site_memory.h"
+#include "service/sites/ties.h"
+#include "service/table/routing_table.h"
+#include "service/upstreams/upstream_history.h"
 
 namespace scrimp::service {
 

@@ -12,7 +12,7 @@
 #include "service/application/access_control.h"
 #include "service/routing/closed_places_test.h"
 #include "service/routing/registry.h"
-#include "service/routing/snapshot.h"
+#include "service/sites/snapshot.h"
 
 namespace scrimp::service {
 namespace {

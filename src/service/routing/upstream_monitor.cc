@@ -42,7 +42,7 @@
 //                                             └─ answers ───────────► stays for rejoin_patience
 //   agent_grace is over, the guard holds ─► gossip port refused ────► out
 //
-// A member whose address another member has is out at once (service/routing/address_claims.h).
+// A member whose address another member has is out at once (service/members/address_claims.h).
 #include "service/routing/upstream_monitor.h"
 
 #include <algorithm>

@@ -22,7 +22,7 @@
 #include "proxy/rollout/view.h"
 #include "runtime/host/descriptor.h"
 #include "runtime/host/log_file.h"
-#include "service/routing/foreign_site.h"
+#include "service/members/foreign_site.h"
 
 namespace scrimp::app {
 
