@@ -43,7 +43,8 @@ class Market : public Scenario {
     }
     /// From whom `balancer` has the applications of `member`.
     std::string source(HostId balancer, const std::string& member) const {
-        for (const service::BackendView& view : host(balancer).simulated().registry().backends()) {
+        for (const service::BackendView& view :
+             host(balancer).simulated().registry().members().views()) {
             if (view.member_name == member && view.complete) return view.source;
         }
         return "nobody";

@@ -3,6 +3,7 @@
 #include <variant>
 
 #include "base/machine.h"
+#include "service/routing/probe_results.h"
 
 namespace scrimp::sim {
 namespace {
@@ -39,20 +40,16 @@ Instant SimulatedMonitor::next_deadline() const {
 
 void SimulatedMonitor::run_actions(Instant now) {
     while (const auto action = monitor_.poll_action()) {
-        std::visit(Overloaded{[&](const service::ProbePort& asked) { probe(now, asked); },
-                              [&](const service::PassEvent& forward) {
-                                  registry_.handle_event(now, forward.event);
-                              },
-                              [&](const service::UpstreamDown& missing) {
-                                  registry_.handle_unavailable(now, missing.member_name,
-                                                               missing.endpoint, missing.reason,
-                                                               missing.stays);
-                              },
-                              [&](const service::UpstreamUp& back) {
-                                  registry_.handle_available(now, back.member_name, back.endpoint);
-                              },
-                              [](const service::GuardTurned&) {}},
-                   *action);
+        std::visit(
+            Overloaded{
+                [&](const service::ProbePort& asked) { probe(now, asked); },
+                [&](const service::PassEvent& forward) {
+                    registry_.handle_event(now, forward.event);
+                },
+                [&](const service::UpstreamDown& missing) { note_probe(registry_, now, missing); },
+                [&](const service::UpstreamUp& back) { note_probe(registry_, now, back); },
+                [](const service::GuardTurned&) {}},
+            *action);
     }
 }
 

@@ -4,8 +4,9 @@
 // with it.
 #pragma once
 
+#include "service/routing/probe_results.h"
 #include "service/routing/registry.h"
-#include "service/routing/upstream_monitor.h"
+#include "service/upstreams/upstream_monitor.h"
 #include "sim/environment.h"
 #include "sim/event_queue.h"
 
@@ -15,7 +16,10 @@ class SimulatedMonitor {
   public:
     /// `registry` and `world` must outlive it.
     SimulatedMonitor(HostId self, service::Registry& registry, Environment& world)
-        : self_(self), registry_(registry), world_(world), monitor_({}, registry) {}
+        : self_(self),
+          registry_(registry),
+          world_(world),
+          monitor_(service::monitor_of(registry)) {}
 
     void handle_event(Instant now, const swim::MemberEvent& event);
     void handle_doubt(Instant now, const std::string& member_name);

@@ -67,7 +67,7 @@ void route(ByteView metadata) {
             SCRIMP_ASSERT(is_printable(refusal->application) && is_printable(refusal->reason));
         }
     }
-    SCRIMP_ASSERT(registry.refusals().size() <= service::refusals_per_member_max);
+    SCRIMP_ASSERT(registry.plan().refusals.size() <= service::refusals_per_member_max);
 }
 
 }  // namespace

@@ -22,15 +22,16 @@ RouteRow row_of(const service::Application& application) {
 /// Whether each listed site is up, by its place.
 std::multimap<std::string, bool> judged_sites(const service::Registry& registry) {
     RoutesView view;
-    for (const service::UpstreamStatus& each : registry.statuses()) {
-        if (view.routes.empty() || view.routes.back().application != each.shown().name.text()) {
-            view.routes.push_back(row_of(each.shown()));
+    for (const service::SitePlan& site : registry.plan().sites) {
+        RouteRow& route = view.routes.emplace_back(row_of(site.application()));
+        route.verdict = site.verdict;
+        for (const service::UpstreamStatus& each : site.upstreams) {
+            route.upstreams.push_back({each.member_name, each.endpoint.text(), each.condition.state,
+                                       each.condition.reason, each.in_rotation});
+            if (each.refusal != nullptr) route.upstreams.back().refusal = *each.refusal;
         }
-        view.routes.back().upstreams.push_back({each.member_name, each.endpoint.text(),
-                                                each.condition.state, each.condition.reason,
-                                                each.in_rotation});
     }
-    for (const service::SiteRecord& site : registry.vacant_sites()) {
+    for (const service::SiteRecord& site : registry.plan().vacant) {
         view.vacant.push_back({row_of(site.application), "", site.since, site.maintenance});
     }
     const Judgement judgement = judge({.routes = &view});

@@ -17,11 +17,8 @@
 #include "proxy/rollout/view.h"
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
+#include "service/routing/site_verdict.h"
 #include "swim/types.h"
-
-namespace scrimp::service {
-struct UpstreamStatus;
-}
 
 namespace scrimp::admin {
 
@@ -66,6 +63,7 @@ struct UpstreamRow {
     bool is_standby = false;
     bool is_reserve = false;  ///< See service::Fitness::is_reserve.
     VisitorEvidence evidence{};
+    std::optional<service::Refusal> refusal{};  ///< See service::UpstreamStatus::refusal.
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
 };
 
@@ -100,17 +98,7 @@ struct RouteRow {
     std::uint32_t concurrency_limit = 0;  ///< 0 if it has none.
     bool has_cache = false;               ///< The running proxy caches one of its places.
     bool awaits_failback = false;         ///< Its standby may have newer data.
-};
-
-/// A refused announcement, or a refused application of one.
-struct RefusalRow {
-    std::string member_name{};
-    std::string application{};  ///< Empty: the whole announcement is refused.
-    std::string reason{};
-    /// The application gets traffic, but with the stricter access rules of another backend.
-    bool is_served = false;
-    service::RefusalKind kind = service::RefusalKind::Other;
-    friend bool operator==(const RefusalRow&, const RefusalRow&) = default;
+    service::SiteVerdict verdict{};       ///< It refers to `upstreams`.
 };
 
 /// What a balancer has found wrong with an application of a backend.
@@ -155,7 +143,7 @@ struct RoutesView {
     std::int64_t now = 0;
     std::uint64_t revision = 0;
     std::vector<RouteRow> routes{};
-    std::vector<RefusalRow> refusals{};
+    std::vector<service::Refusal> refusals{};
     std::vector<ClosedRow> closed{};
     std::vector<VacantRow> vacant{};
 };

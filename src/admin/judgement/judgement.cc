@@ -164,7 +164,7 @@ void report_refusals(const RoutesView& routes, ProblemRegistry& registry) {
             announced.emplace(upstream.member_name, route.application);
         }
     }
-    for (const RefusalRow& refusal : routes.refusals) {
+    for (const service::Refusal& refusal : routes.refusals) {
         if (announced.contains({refusal.member_name, refusal.application})) continue;
         registry.report(refusal_problem(refusal));
     }

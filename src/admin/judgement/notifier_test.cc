@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "admin/judgement/alerts.h"
+#include "admin/judgement/planned_rows_test.h"
 #include "text/json.h"
 
 namespace scrimp::admin {
@@ -145,7 +146,7 @@ TEST(Alerts, of_sites_with_one_root_cause_share_a_line) {
                                                 .is_machine_silent = is_at_home}}});
     }
     std::vector<Alert> alerts =
-        alerts_of(0, judge({.is_known = true, .alive = 2, .routes = &routes}), {}, {});
+        alerts_of(0, judge_rows({.is_known = true, .alive = 2, .routes = &routes}), {}, {});
     std::erase_if(alerts, [](const Alert& each) { return !each.is_bad; });
     ASSERT_EQ(alerts.size(), 3U);
     EXPECT_EQ(alerts[0].key, "site films.example:443");

@@ -43,8 +43,8 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
         if (each.application != own.name || each.application_port != own.application_port) continue;
         faults.emplace(each.node, &each);
     }
-    const std::vector<RefusalRow>& refusals = situation.own_refusals;
-    const auto refusal = std::ranges::find_if(refusals, [&own](const RefusalRow& each) {
+    const std::vector<service::Refusal>& refusals = situation.own_refusals;
+    const auto refusal = std::ranges::find_if(refusals, [&own](const service::Refusal& each) {
         return each.application.empty() || each.application == own.name;
     });
     const Problem* const obstacle = tunnel_obstacle(situation.tunnel, target);

@@ -173,7 +173,7 @@ Problem response_problem(const AppTarget& target, std::string_view code, std::st
             check_the_log};
 }
 
-Problem rejection_problem(const RefusalRow& refusal, const std::string& balancer,
+Problem rejection_problem(const service::Refusal& refusal, const std::string& balancer,
                           const std::string& backend) {
     using enum service::RefusalKind;
     const std::string& name = refusal.application;
@@ -310,11 +310,11 @@ Problem hindered_check_problem(const std::string& application, const std::string
             "Check that this machine has free memory and can start processes."};
 }
 
-Problem refusal_problem(const RefusalRow& refusal) {
+Problem refusal_problem(const service::Refusal& refusal) {
     return rejection_problem(refusal, "The balancer", refusal.member_name);
 }
 
-Problem own_refusal_problem(const RefusalRow& refusal) {
+Problem own_refusal_problem(const service::Refusal& refusal) {
     return rejection_problem(refusal, refusal.member_name, this_machine);
 }
 

@@ -48,9 +48,9 @@ struct AppTarget {
                                              const std::string& error);
 
 /// Describes a rejected announcement on the balancer that rejects it.
-[[nodiscard]] Problem refusal_problem(const RefusalRow& refusal);
+[[nodiscard]] Problem refusal_problem(const service::Refusal& refusal);
 /// Describes it on the backend, where `member_name` is the balancer's name.
-[[nodiscard]] Problem own_refusal_problem(const RefusalRow& refusal);
+[[nodiscard]] Problem own_refusal_problem(const service::Refusal& refusal);
 
 /// `is_offline`: the site's last backend went offline without leaving the cluster.
 [[nodiscard]] Problem vacant_problem(const VacantRow& site, bool is_offline);

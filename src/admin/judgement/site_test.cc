@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/planned_rows_test.h"
 
 namespace scrimp::admin {
 namespace {
@@ -21,7 +22,7 @@ Names names_on(const std::vector<std::pair<std::string, std::uint16_t>>& ports,
                                  .domains = {"a.example"},
                                  .paths = paths});
     }
-    const Judgement judgement = judge({.routes = &routes});
+    const Judgement judgement = judge_rows({.routes = &routes});
     Names names;
     names.reserve(ports.size());
     for (const Site& site : judgement.sites) names.push_back(site.name);

@@ -28,11 +28,12 @@ struct Situation {
     const TunnelStatus* tunnel = nullptr;  ///< Null if this node has no tunnel.
     const RoutesView* routes = nullptr;    ///< Null on a backend.
     const RolloutStatus* rollout = nullptr;
-    std::string proxy{};                     ///< "nginx"; on a balancer only.
-    std::vector<OwnApplication> own{};       ///< On a backend only.
-    std::vector<RefusalRow> own_refusals{};  ///< On a backend; `member_name` is the balancer's.
-    std::vector<FaultRow> own_faults{};      ///< As other balancers report them.
-    std::size_t balancers = 0;               ///< The living balancers.
+    std::string proxy{};                ///< "nginx"; on a balancer only.
+    std::vector<OwnApplication> own{};  ///< On a backend only.
+    std::vector<service::Refusal>
+        own_refusals{};                  ///< On a backend; `member_name` is the balancer's.
+    std::vector<FaultRow> own_faults{};  ///< As other balancers report them.
+    std::size_t balancers = 0;           ///< The living balancers.
     std::vector<OfflineRow> offline{};
     std::vector<Problem> reported{};  ///< What the other subsystems of the node report.
     std::vector<Problem> delivery{};  ///< Why balancers do not serve this node's latest change.

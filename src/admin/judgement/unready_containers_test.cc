@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/planned_rows_test.h"
 
 namespace scrimp::admin {
 namespace {
@@ -36,11 +37,11 @@ TEST(UnreadyContainer, degrades_the_site_on_a_backend_only_if_a_balancer_still_s
     Situation situation{.is_known = true, .alive = 2, .balancers = 1};
     situation.own = {
         {.name = "shop", .state = service::Availability::Unhealthy, .reason = fails_healthcheck}};
-    EXPECT_EQ(word_of(judge(situation).sites.at(0)), "down");
+    EXPECT_EQ(word_of(judge_rows(situation).sites.at(0)), "down");
     situation.still_served = {"shop"};
-    EXPECT_EQ(headline_of(judge(situation)), "1 of 1 site up, 1 of them degraded");
+    EXPECT_EQ(headline_of(judge_rows(situation)), "1 of 1 site up, 1 of them degraded");
     situation.own[0].reason = service::reason::refused;
-    EXPECT_EQ(word_of(judge(situation).sites.at(0)), "down");
+    EXPECT_EQ(word_of(judge_rows(situation).sites.at(0)), "down");
 }
 
 TEST(UnreadyContainer, degrades_the_site_on_a_balancer_while_it_responds) {
@@ -50,7 +51,7 @@ TEST(UnreadyContainer, degrades_the_site_on_a_balancer_while_it_responds) {
                                        .state = service::Availability::Unhealthy,
                                        .reason = reason,
                                        .in_rotation = in_rotation}};
-        return word_of(judge({.is_known = true, .alive = 2, .routes = &routes}).sites.at(0));
+        return word_of(judge_rows({.is_known = true, .alive = 2, .routes = &routes}).sites.at(0));
     };
     EXPECT_EQ(word_for(fails_healthcheck, true), "degraded");
     EXPECT_EQ(word_for(fails_healthcheck, false), "down");

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/planned_rows_test.h"
 #include "problems/site_kinds.h"
 #include "text/json.h"
 
@@ -46,7 +47,7 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
     const RolloutStatus rollout{
         .left_out = {{.application = "odd", .listen_port = 443, .nodes = "b", .reason = "taken"}}};
     const Judgement judgement =
-        judge({.now = now, .routes = &routes, .rollout = &rollout, .proxy = "nginx"});
+        judge_rows({.now = now, .routes = &routes, .rollout = &rollout, .proxy = "nginx"});
     const ApplicationsView view = routed_applications(routes, rollout.left_out, judgement);
     EXPECT_EQ(applications_text(view),
               "APPLICATION  PORT  STATE        BACKENDS  CERTIFICATE  GUARDS\n"
@@ -105,15 +106,16 @@ TEST(Applications, of_a_backend_are_down_if_they_fail_for_all_balancers) {
                         .own = {instance(8080), instance(8081)},
                         .own_faults = {{"lb1", "shop", 8080, unreachable}},
                         .balancers = 2};
-    const std::vector<Site> sites = judge(situation).sites;
+    const std::vector<Site> sites = judge_rows(situation).sites;
     EXPECT_EQ(sites[0].state, SiteState::Degraded);
     EXPECT_EQ(sites[0].problem, unreachable);
     EXPECT_EQ(sites[1].state, SiteState::Up);
 
     situation.own_faults.push_back({"lb2", "shop", 8080, unreachable});
-    EXPECT_EQ(judge(situation).sites[0].state, SiteState::Degraded) << "the other target works";
+    EXPECT_EQ(judge_rows(situation).sites[0].state, SiteState::Degraded)
+        << "the other target works";
     situation.own.pop_back();
-    EXPECT_EQ(judge(situation).sites[0].state, SiteState::Down);
+    EXPECT_EQ(judge_rows(situation).sites[0].state, SiteState::Down);
 }
 
 TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
@@ -147,7 +149,8 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
                                    .since = now - 7200,
                                    .weight = 100,
                                    .configured_weight = 100}}};
-    view.own_sites = judge({.now = now, .is_known = true, .own = view.own, .balancers = 1}).sites;
+    view.own_sites =
+        judge_rows({.now = now, .is_known = true, .own = view.own, .balancers = 1}).sites;
     EXPECT_EQ(applications_text(view),
               "APPLICATION  PORT  STATE        SINCE   WEIGHT        CHECK         GUARDS\n"
               "blog         8080  maintenance  10 min  30 (by hand)  http: 12 ms   none\n"
@@ -173,7 +176,8 @@ TEST(Applications, of_a_backend_are_told_with_their_latest_check) {
 
 TEST(Applications, stay_when_their_last_machine_is_offline) {
     const RoutesView routes{.now = now, .vacant = {{route("shop", {}), "b7"}}};
-    const Judgement judgement = judge({.now = now, .routes = &routes, .offline = {{.name = "b7"}}});
+    const Judgement judgement =
+        judge_rows({.now = now, .routes = &routes, .offline = {{.name = "b7"}}});
     const ApplicationsView view = routed_applications(routes, {}, judgement);
     const Json json = parsed(applications_json(view))["applications"];
     ASSERT_EQ(json.size(), 1U);

@@ -39,16 +39,6 @@ const LeftOutRow* left_out(const StatusView& status, const RouteRow& route) {
     return found == status.rollout->left_out.end() ? nullptr : &*found;
 }
 
-/// The refusal of the member's application, or of all that it announces.
-const RefusalRow* refusal_of(const RoutesView& routes, const std::string& member,
-                             const std::string& application) {
-    const auto found = std::ranges::find_if(routes.refusals, [&](const RefusalRow& refusal) {
-        return refusal.member_name == member &&
-               (refusal.application == application || refusal.application.empty());
-    });
-    return found == routes.refusals.end() ? nullptr : &*found;
-}
-
 /// Whether the proxy serves the application at all.
 bool is_served_by_proxy(const StatusView& status, const RouteRow& route) {
     const bool is_silent = status.rollout && status.rollout->unheard;
@@ -76,15 +66,14 @@ std::string upstream_sentence(const ExplainSources& known, const RouteRow& route
         sentence += is_reached ? ", although " : upstream.in_rotation ? "; " : ": ";
         sentence += state_words(upstream.state, upstream.reason);
     }
-    const RefusalRow* const refusal =
-        refusal_of(*known.routes, upstream.member_name, route.application);
+    const std::optional<service::Refusal>& refusal = upstream.refusal;
     const char* const because = is_healthy && !upstream.in_rotation ? ": " : "; ";
-    if (!upstream.in_rotation && !upstream.is_reserve && refusal != nullptr) {
+    if (!upstream.in_rotation && !upstream.is_reserve && refusal) {
         sentence += because + ("its announcement is refused: " + refusal->reason);
     } else if (!upstream.note.empty()) {
         sentence += because + upstream.note;
     }
-    if ((upstream.in_rotation || upstream.is_reserve) && refusal != nullptr) {
+    if ((upstream.in_rotation || upstream.is_reserve) && refusal) {
         sentence += "; a part of its announcement is refused: " + refusal->reason;
     }
     if (const MemberRow* const member = find_member_row(known.members, upstream.member_name);
@@ -221,10 +210,8 @@ Problem hindrance_of(const ExplainSources& known, const RouteRow& route,
     }
     if (upstream.is_reserve) return upstream.is_standby ? Problem() : judge_standby(route).problem;
     if (!upstream.in_rotation) {
-        const RefusalRow* const refusal =
-            refusal_of(*known.routes, upstream.member_name, route.application);
-        return refusal != nullptr ? refusal_problem(*refusal)
-                                  : held_back_problem(route.application, upstream);
+        return upstream.refusal ? refusal_problem(*upstream.refusal)
+                                : held_back_problem(route.application, upstream);
     }
     const Site& site = site_of_row(known.status, known.routes->routes, route);
     const bool fails = site.state == SiteState::Down || word_of(upstream) == upstream_fails;
@@ -256,7 +243,7 @@ Serving add_applications(const ExplainSources& known, const MemberRow& member, E
                                      .since = upstream.since});
         }
     }
-    for (const RefusalRow& refusal : known.routes->refusals) {
+    for (const service::Refusal& refusal : known.routes->refusals) {
         if (refusal.member_name != member.name || !refusal.application.empty()) continue;
         if (!serving.hindrance) serving.hindrance = refusal_problem(refusal);
         made.findings.push_back(
@@ -406,7 +393,7 @@ std::string unknown_words(std::string_view subject, const ExplainSources& known)
     if (known.routes == nullptr) {
         return words + "; this node is a backend: ask a load balancer, which knows all domains";
     }
-    for (const RefusalRow& refusal : known.routes->refusals) {
+    for (const service::Refusal& refusal : known.routes->refusals) {
         if (!refusal.application.empty()) continue;
         return words + "; " + refusal.member_name +
                " may serve it, but that machine's whole announcement is refused: " + refusal.reason;

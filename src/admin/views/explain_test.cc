@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/planned_rows_test.h"
 #include "text/json.h"
 
 namespace scrimp::admin {
@@ -57,6 +58,7 @@ struct Place {
         b2().in_rotation = false;
     }
     [[nodiscard]] ExplainSources known() {
+        add_verdicts(routes);
         const RoutesView* const routed = own.empty() ? &routes : nullptr;
         status.judged = judge({.now = now,
                                .is_known = true,

@@ -1,4 +1,5 @@
 #include "admin/views/metrics.h"
+#include "admin/judgement/planned_rows_test.h"
 
 #include <set>
 #include <sstream>
@@ -37,10 +38,10 @@ UpstreamRow upstream(service::Availability state, bool in_rotation) {
 /// Without quotes, of which a test would have many.
 std::string told_by(MetricsView view) {
     if (view.routes) {
-        view.status.judged = judge({.is_known = true,
-                                    .alive = view.status.alive,
-                                    .routes = &*view.routes,
-                                    .rollout = &*view.status.rollout});
+        view.status.judged = judge_rows({.is_known = true,
+                                         .alive = view.status.alive,
+                                         .routes = &*view.routes,
+                                         .rollout = &*view.status.rollout});
     }
     std::string text = metrics_text(view);
     std::erase(text, '"');

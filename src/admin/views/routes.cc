@@ -119,7 +119,7 @@ std::string routes_json(const RoutesView& view) {
     for (const RouteRow& route : view.routes) write_route(json, route);
     json.end_list();
     json.begin_list("refusals");
-    for (const RefusalRow& refusal : view.refusals) {
+    for (const service::Refusal& refusal : view.refusals) {
         json.begin_object();
         json.field("member", refusal.member_name);
         if (!refusal.application.empty()) json.field("application", refusal.application);
@@ -166,7 +166,7 @@ std::string routes_text(const RoutesView& view, const Judgement& judgement) {
                 '\n';
     }
     if (!view.refusals.empty()) text += "refused:\n";
-    for (const RefusalRow& refusal : view.refusals) {
+    for (const service::Refusal& refusal : view.refusals) {
         text += "  " + refusal.member_name +
                 (refusal.application.empty() ? "" : ", application '" + refusal.application + "'") +
                 ": " + refusal.reason + '\n';

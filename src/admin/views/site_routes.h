@@ -31,7 +31,7 @@ struct SiteRoutes {
     const service::UpstreamStatus* probed = nullptr;
 };
 
-/// `statuses` must be sorted as Registry::statuses() returns them. `member` has asked the question.
+/// `statuses` must be sorted like RoutingPlan::upstreams. `member` has asked the question.
 [[nodiscard]] SiteRoutes site_routes(const SiteQuestion& question, const std::string& member,
                                      std::span<const service::UpstreamStatus> statuses,
                                      std::span<const service::SiteRecord> vacant,

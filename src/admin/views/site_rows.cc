@@ -118,9 +118,9 @@ void mark_cached_rows(RoutesView& view, const service::RoutingTable& served) {
 
 std::vector<RouteRow> served_rows(const service::Registry& registry, const std::string& member) {
     std::vector<RouteRow> rows;
-    const auto applications = registry.applications_of(member);
+    const auto applications = registry.members().applications_of(member);
     if (applications.empty()) return rows;
-    const std::vector<service::BackendView> backends = registry.backends();
+    const std::vector<service::BackendView> backends = registry.members().views();
     for (const service::Application& application :
          applications.first(std::min(applications.size(), offline_served_max))) {
         RouteRow& row = rows.emplace_back(route_row(application));
@@ -140,11 +140,11 @@ std::vector<RouteRow> served_rows(const service::Registry& registry, const std::
 
 std::vector<VacantRow> vacant_rows(const service::Registry& registry, const ServedGuards& served) {
     std::map<std::tuple<ApplicationOnPort, std::vector<std::string>, std::string>, VacantRow> rows;
-    if (registry.vacant_sites().empty()) return {};
+    if (registry.plan().vacant.empty()) return {};
     std::map<service::SiteKey, std::vector<std::string>> guards;
-    for (const service::Application& site : registry.guarded_closed())
+    for (const service::Application& site : registry.plan().closed_guards)
         guards[service::SiteKey::first_of(site)] = served.of(site);
-    for (const service::SiteRecord& site : registry.vacant_sites()) {
+    for (const service::SiteRecord& site : registry.plan().vacant) {
         const std::string last = site.members.empty() ? "" : site.members.back();
         RouteRow route = route_row(site.application);
         route.guards = guards[service::SiteKey::first_of(site.application)];

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "admin/dashboard/dashboard.h"
+#include "admin/judgement/planned_rows_test.h"
 #include "admin/views/applications.h"
 #include "admin/views/explain.h"
 #include "admin/views/lists.h"
@@ -136,6 +137,7 @@ struct Scene {
         route.upstreams.at(upstream).traffic = figures;
     }
     void judge_all() {
+        add_verdicts(routes);
         if (status.rollout) {
             situation.routes = &routes;
             situation.rollout = &*status.rollout;

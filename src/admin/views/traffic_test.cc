@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/planned_rows_test.h"
 #include "admin/views/applications.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
@@ -53,7 +54,7 @@ TEST(TrafficView, is_in_every_view_of_a_site) {
     StatusView status{.now = routes.now,
                       .traffic = TrafficStatus{.upstreams = 1, .in_rotation = 1},
                       .rollout = rollout};
-    status.judged = judge({.now = routes.now, .routes = &routes, .rollout = &rollout});
+    status.judged = judge_rows({.now = routes.now, .routes = &routes, .rollout = &rollout});
     const std::string text = status_text(status);
     EXPECT_NE(text.find("; 12 requests/s, 1.2% errors"), std::string::npos) << text;
     EXPECT_NE(text.find("0 of 1 serve requests"), std::string::npos) << text;
@@ -90,7 +91,7 @@ TEST(TrafficView, mentions_copies_only_if_one_was_served_during_the_outage) {
     route.upstreams.front().since = routes.now - 100;
     const auto context = [&](std::optional<std::chrono::seconds> since_copy) {
         route.traffic->since_copy = since_copy;
-        return judge({.now = routes.now, .routes = &routes}).sites.front().context;
+        return judge_rows({.now = routes.now, .routes = &routes}).sites.front().context;
     };
     EXPECT_EQ(context(std::nullopt), "");
     EXPECT_EQ(context(std::chrono::seconds{101}), "");
@@ -102,10 +103,10 @@ TEST(TrafficView, says_why_nothing_is_cached_without_reporting_a_problem) {
     RouteRow& route = routes.routes.front();
     route.upstreams = {{.member_name = "b1", .endpoint = "10.0.0.7:80"}};
     route.traffic->uncached_reason = proxy::CacheOutcome::NoLifetime;
-    const Judgement uncached = judge({.now = routes.now, .routes = &routes});
+    const Judgement uncached = judge_rows({.now = routes.now, .routes = &routes});
     EXPECT_EQ(uncached.sites.front().cache_note, "");
     route.has_cache = true;
-    const StatusView status{.judged = judge({.now = routes.now, .routes = &routes})};
+    const StatusView status{.judged = judge_rows({.now = routes.now, .routes = &routes})};
     EXPECT_EQ(status.judged.problems.size(), uncached.problems.size());
     EXPECT_EQ(status.judged.sites.front().state, SiteState::Up);
     EXPECT_NE(status_text(status).find("`scrimplb set web cache-lifetime 10s`"), std::string::npos);

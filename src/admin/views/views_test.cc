@@ -3,6 +3,7 @@
 #include "admin/http/http.h"
 #include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/judgement.h"
+#include "admin/judgement/planned_rows_test.h"
 #include "admin/views/lists.h"
 #include "admin/views/status.h"
 #include "problems/certificate_kinds.h"
@@ -105,7 +106,7 @@ TEST(Members, are_a_table_and_a_list) {
 }
 
 std::string judged_text(const RoutesView& view) {
-    return routes_text(view, judge({.now = now, .routes = &view}));
+    return routes_text(view, judge_rows({.now = now, .routes = &view}));
 }
 
 TEST(Routes, tell_who_gets_traffic_and_why_others_do_not) {
@@ -168,12 +169,12 @@ TEST(Status, begins_with_the_sites) {
                                    .in_rotation = false,
                                    .since = now - 180}}}}};
     view.judged =
-        judge({.now = now,
-               .is_known = true,
-               .alive = 3,
-               .routes = &routes,
-               .rollout = &*view.rollout,
-               .offline = {{.name = "b7", .address = "10.0.0.9:9999", .since = now - 7200}}});
+        judge_rows({.now = now,
+                    .is_known = true,
+                    .alive = 3,
+                    .routes = &routes,
+                    .rollout = &*view.rollout,
+                    .offline = {{.name = "b7", .address = "10.0.0.9:9999", .since = now - 7200}}});
     EXPECT_EQ(status_text(view),
               "1 of 2 sites up; 1 machine offline\n"
               "\n"

@@ -36,16 +36,16 @@ void count_connections_of(const ProxyDriver& proxy, bool is_http, plan::Connecti
 void respond_with_connections(boost::asio::io_context& loop, Balancer& balancer,
                               const std::string& member, const plan::ConnectionsRequest& request,
                               bool has_old_workers, const runtime::PeerCalls::Reply& reply) {
-    const std::vector<service::UpstreamStatus> statuses = balancer.registry().statuses();
+    const std::vector<service::UpstreamStatus>& statuses = balancer.registry().plan().upstreams;
     plan::ConnectionsReport report = plan::report_upstreams(statuses, member, request);
-    const bool is_http =
-        std::ranges::any_of(balancer.registry().applications_of(member), [&](const auto& each) {
+    const bool is_http = std::ranges::any_of(
+        balancer.registry().members().applications_of(member), [&](const auto& each) {
             return has_requests(each) && equal_but_for_case(each.name.text(), request.application);
         });
     count_connections_of(balancer.proxy(), is_http, report);
     report.has_old_workers = has_old_workers;
-    const std::optional<Endpoint> probed =
-        plan::probed_endpoint(statuses, member, request, balancer.registry().policy());
+    const std::optional<Endpoint> probed = plan::probed_endpoint(
+        statuses, member, request, balancer.registry().facts().settings.policy);
     if (!probed) return reply(struct_json(std::move(report)));
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     const service::Check check{
@@ -65,7 +65,7 @@ void serve_connections(boost::asio::io_context& loop, const AdminSources& node,
                                        const std::string& from, const Json& body,
                                        const runtime::PeerCalls::Reply& reply) {
         const auto request = read_struct<plan::ConnectionsRequest>(body);
-        if (!request || !balancer->registry().knows(from)) return;
+        if (!request || !balancer->registry().members().knows(from)) return;
         const auto respond = [=, &loop](const Result<bool>& has_old_workers) {
             respond_with_connections(loop, *balancer, from, *request,
                                      has_old_workers.value_or(false), reply);

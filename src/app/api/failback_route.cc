@@ -9,6 +9,7 @@
 #include "app/balancer/deliveries.h"
 #include "app/balancer/registry_driver.h"
 #include "service/queries/failback.h"
+#include "service/routing/operator_commands.h"
 
 namespace scrimp::app {
 namespace {
@@ -25,8 +26,8 @@ void serve_failbacks(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveri
         if (!request) return;
         Result<std::size_t> found;
         routes.change([&](service::Registry* registry) {
-            found = registry->fail_back(runtime::now(), request->site,
-                                        from == calls.self() ? "" : from);
+            found = service::fail_back(*registry, runtime::now(), request->site,
+                                       from == calls.self() ? "" : from);
         });
         if (!found)
             return reply(struct_json(service::FailbackResponse{.error = found.error().message}));

@@ -14,6 +14,7 @@
 #include "runtime/drivers/health_driver.h"
 #include "runtime/host/log.h"
 #include "service/routing/registry.h"
+#include "service/routing/site_logins.h"
 #include "service/table/places.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -90,10 +91,12 @@ void LoginDriver::run_actions() {
 void LoginDriver::handle_verdict(const service::Application& site, LoginVerdict verdict) {
     if (parts_.routes != nullptr) {
         const bool is_allowed = verdict == LoginVerdict::Admits;
-        const bool has_finding = parts_.routes->registry().login_findings().contains(site);
+        const bool has_finding = parts_.routes->registry().facts().ledger.logins.contains(site);
         if (verdict != LoginVerdict::Unknown && is_allowed != has_finding) {
             parts_.routes->change([&](service::Registry* registry) {
-                registry->handle_login_check(runtime::now(), site, is_allowed);
+                registry->update(runtime::now(), [&](service::RoutingFacts& facts) {
+                    return note_login_check(facts.ledger.logins, site, is_allowed);
+                });
             });
         }
         verdict = with_closure(site, verdict);
@@ -115,7 +118,7 @@ void LoginDriver::handle_verdict(const service::Application& site, LoginVerdict 
 
 LoginVerdict LoginDriver::with_closure(const service::Application& site,
                                        LoginVerdict verdict) const {
-    const service::LoginFindings& findings = parts_.routes->registry().login_findings();
+    const service::LoginFindings& findings = parts_.routes->registry().facts().ledger.logins;
     const auto found = findings.find(site);
     const bool is_closed =
         found != findings.end() && found->second == service::LoginFinding::Closed;
@@ -155,7 +158,8 @@ void LoginDriver::ask_balancers(const service::Application& site, const Done& do
 
 void LoginDriver::ask_service(const std::string& member, const service::Application& site,
                               const Done& done) {
-    const std::optional<service::Route> login = parts_.routes->registry().login_of(member, site);
+    const std::optional<service::Route> login = login_route(
+        parts_.routes->registry().facts(), parts_.routes->registry().plan(), member, site);
     if (!login) return done(LoginVerdict::Unknown);
     // The operator's rules may check another path, or none.
     const std::vector<service::Application> checked = service::login_sites(login->application);

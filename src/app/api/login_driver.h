@@ -54,7 +54,7 @@ class LoginDriver {
     void answer_member(const std::string& member, const Json& body,
                        const runtime::PeerCalls::Reply& reply);
     void ask_balancers(const service::Application& site, const Done& done);
-    /// `member`: as in Registry::login_of().
+    /// `member`: as in service::login_route().
     void ask_service(const std::string& member, const service::Application& site, const Done& done);
 
     Parts parts_;

@@ -50,8 +50,9 @@ Result<MaintenanceRequest> read_maintenance_request(const std::string& body,
         wish.on = fields.flag("on").value_or(false);
         if (!fields.is_given("on")) fields.refuse("on", "must be true or false");
         wish.whom.member_name = as_shown(fields.text("node").value_or(""));
-        const auto name = admin::application_meant(registry.applications_of(wish.whom.member_name),
-                                                   fields.text("application").value_or(""));
+        const auto name =
+            admin::application_meant(registry.members().applications_of(wish.whom.member_name),
+                                     fields.text("application").value_or(""));
         if (!name) fields.refuse("application", name.error().message);
         wish.whom.application = name.value_or("");
         wish.reason = fields.text("reason").value_or("");
@@ -76,10 +77,10 @@ std::string absence_text(const service::Registry& registry,
 
 std::string caches_in_maintenance(const service::Registry& registry,
                                   const service::MaintenanceTarget& whom) {
-    if (!registry.policy().has_cache) return "";
+    if (!registry.facts().settings.policy.has_cache) return "";
     std::set<std::string> names{whom.application};
     names.erase("");
-    return plan::drained_caches(registry.applications_of(whom.member_name), names);
+    return plan::drained_caches(registry.members().applications_of(whom.member_name), names);
 }
 
 /// Passes the maintenance on to the other balancers, if it is for all.

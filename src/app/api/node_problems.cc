@@ -47,7 +47,7 @@ std::vector<Problem> unused_rule_problems(const service::Registry& registry,
                                           const service::RoutingPolicy& policy) {
     std::vector<std::string> guards;
     std::vector<std::string> others;
-    for (const std::string& key : registry.unused_rules()) {
+    for (const std::string& key : registry.plan().unused_rules) {
         (service::sets_guard(policy, key) ? guards : others).push_back("'" + key + "'");
     }
     return {unused_rules_problem(problems::guard_unused, guards),

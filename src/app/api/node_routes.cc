@@ -276,7 +276,7 @@ std::string reloaded_text(const NodeActions& acts) {
     if (reports != nullptr) {
         std::vector<std::string> notes;
         for (const Problem& each : reports->replaced_guards()) notes.push_back(each.text());
-        for (const admin::RefusalRow& each : reports->refusals()) {
+        for (const service::Refusal& each : reports->refusals()) {
             notes.push_back(admin::own_refusal_problem(each).text());
         }
         for (const Problem& each : acts.option_problems()) notes.push_back(each.text());

@@ -13,6 +13,7 @@
 #include "runtime/host/idn.h"
 #include "service/input/site.h"
 #include "service/queries/purge.h"
+#include "service/routing/operator_commands.h"
 #include "service/table/places.h"
 #include "text/json_writer.h"
 
@@ -37,7 +38,7 @@ service::PurgeResponse purge_caches(service::Registry& registry, const std::stri
     service::PurgeResponse response{.sites = service::sites_at_address(registry.table(), subject),
                                     .finds_addresses = true};
     for (const std::string& site : response.sites.empty() ? std::set{subject} : response.sites) {
-        const std::size_t caches = registry.purge(runtime::now(), site, member);
+        const std::size_t caches = service::purge_caches(registry, runtime::now(), site, member);
         response.caches += caches;
         response.is_forbidden |=
             caches == 0 && !member.empty() && service::has_cache_of(registry.table(), site);

@@ -66,7 +66,7 @@ void RecordsDriver::handle_event(const swim::MemberEvent& event, bool is_new_bal
 }
 
 void RecordsDriver::touch() {
-    sync_.handle_revision(runtime::now(), parts_.routes->registry().records_revision());
+    sync_.handle_revision(runtime::now(), parts_.routes->registry().facts().ledger.revision());
     notice_changes();
     timer_.arm(sync_.next_deadline());
 }
@@ -132,7 +132,7 @@ std::vector<Problem> RecordsDriver::differing_balancers() const {
     std::vector<Problem> found;
     for (const auto& [peer, guards] : sync_.peer_guards()) {
         const auto differing = service::differing_guards(
-            service::balancer_guards(parts_.routes->registry().policy()), guards);
+            service::balancer_guards(parts_.routes->registry().facts().settings.policy), guards);
         if (differing.empty()) continue;
         found.push_back({&problems::balancers_differ, peer,
                          fmt::format("This balancer and {} have different guards: {}.", peer,

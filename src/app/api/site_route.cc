@@ -90,17 +90,17 @@ void reply_after_probe(boost::asio::io_context& loop, const AdminSources& node,
                        const service::UpstreamStatus& upstream, admin::SiteReport site,
                        const runtime::PeerCalls::Reply& reply) {
     // The row is used only for the wording of the problem.
-    admin::RouteRow route = NodeViews(node).route_rows({&upstream, 1}, nullptr).routes.front();
+    admin::UpstreamRow row = NodeViews(node).upstream_row(upstream);
+    const std::string application = upstream.shown().name.text();
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     const service::Check check{
         .is_remote = true, .port = upstream.endpoint.port, .timeout = site_probe_longest};
     run->emplace(loop, check, upstream.endpoint, [=](const service::CheckOutcome& outcome) mutable {
         if (!outcome.well) {
-            admin::UpstreamRow& row = route.upstreams.front();
             row.is_outlier = true;
             row.state = service::Availability::Unavailable;
             row.reason = site.probe_reason = outcome.reason;
-            site.problem = admin::upstream_problem(route.application, row);
+            site.problem = admin::upstream_problem(application, row);
         }
         reply(struct_json(site));
         run->reset();
@@ -112,9 +112,9 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
     const Config& config = node.live.config();
     Balancer& balancer = *node.balancer;
     const service::Registry& registry = balancer.registry();
-    const std::vector<service::UpstreamStatus> statuses = registry.statuses();
+    const std::vector<service::UpstreamStatus>& statuses = registry.plan().upstreams;
     const admin::SiteRoutes routes =
-        admin::site_routes(asked, from, statuses, registry.vacant_sites(),
+        admin::site_routes(asked, from, statuses, registry.plan().vacant,
                            {balancer.proxy().served_table(), balancer.proxy().has_configuration()});
     const auto plain =
         service::plain_ports(registry.table(), config.load_balancer_config.render.http_port);
@@ -128,17 +128,17 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
         const admin::SiteCertificate certificate = node.certificates->of(*domain);
         for (admin::SiteApplication& each : site.applications) each.certificate = certificate;
     }
-    for (const auto& [service, needing] : registry.missing_logins()) {
+    for (const auto& [service, needing] : registry.plan().missing_logins) {
         if (site.missing_logins.size() < admin::missing_logins_max)
             site.missing_logins.push_back({service, needing.text()});
     }
     if (domain) {
         site.closed = admin::closed_paths(registry.table(), *domain, asked.listen_port);
-        if (const auto* const foreign = registry.foreign_site(*domain, asked.listen_port))
+        if (const auto* const foreign =
+                find_foreign(registry.facts().settings.foreign, *domain, asked.listen_port))
             site.foreign_file = foreign->file;
-        site.overruled = service::overruled_options(statuses, from, *domain, asked.listen_port,
-                                                    registry.superseded(from),
-                                                    !registry.weakened_sites().empty());
+        site.overruled =
+            service::overruled_options(registry.plan(), from, *domain, asked.listen_port);
     }
     if (routes.probed == nullptr) return reply(struct_json(site));
     reply_after_probe(loop, node, *routes.probed, site, reply);

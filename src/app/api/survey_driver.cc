@@ -104,7 +104,7 @@ admin::SurveyView completed(admin::SurveyView view, const AdminSources& sources)
     std::vector<admin::FaultRow> faults;
     if (sources.balancer != nullptr) {
         faults = admin::backend_faults(sources.balancer->proxy().rollout().left_out,
-                                       sources.balancer->registry().statuses(),
+                                       sources.balancer->registry().plan().upstreams,
                                        tunnel_network(sources.live.config()));
     } else if (sources.refusals != nullptr) {
         faults = sources.refusals->faults();

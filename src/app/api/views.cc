@@ -74,8 +74,9 @@ std::string options_text(const service::Application& application) {
 }
 
 /// Returns the names of the members that gossip neither suspects nor knows to be gone.
-std::set<std::string> responsive_members(const ClusterSession* session) {
-    std::set<std::string> names;
+std::set<std::string> responsive_members(const AdminSources& sources) {
+    std::set<std::string> names{shown(sources.live.config().node_name)};
+    const ClusterSession* const session = sources.session();
     if (session == nullptr) return names;
     for (const swim::Member& member : session->members()) {
         if (member.state == swim::State::Alive) names.insert(shown(member.profile->name));
@@ -101,7 +102,8 @@ admin::UpstreamRow row_of(const service::UpstreamStatus& status,
             .is_tunnelled = tunnel && tunnel->contains(status.endpoint),
             .is_machine_silent = !responsive.contains(status.member_name),
             .is_standby = service::is_standby(*status.application),
-            .is_reserve = status.is_reserve};
+            .is_reserve = status.is_reserve,
+            .refusal = status.refusal == nullptr ? std::nullopt : std::optional(*status.refusal)};
 }
 
 void add_traffic(admin::RouteRow& route, const proxy::TrafficCounts& traffic) {
@@ -284,20 +286,22 @@ const service::RoutingTable* NodeViews::routing_table() const {
 admin::RoutesView NodeViews::routes() const {
     if (!routes_anything()) return {};
     Balancer& balancer = *sources_.balancer;
-    admin::RoutesView view =
-        route_rows(balancer.registry().statuses(), balancer.proxy().served_table());
-    for (const service::Refusal& refusal : balancer.registry().refusals()) {
-        view.refusals.push_back({refusal.member_name, refusal.application, refusal.reason,
-                                 refusal.is_served, refusal.kind});
-    }
+    admin::RoutesView view = route_rows(balancer.proxy().served_table());
+    view.refusals = balancer.registry().plan().refusals;
     view.closed =
         closed_rows(balancer, sources_.settled.applied_to(balancer.proxy().rollout()).left_out,
                     view.routes, sources_.live.config().load_balancer_config.render.http_port);
     return view;
 }
 
-admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus> statuses,
-                                        const service::RoutingTable* served) const {
+admin::UpstreamRow NodeViews::upstream_row(const service::UpstreamStatus& status) const {
+    admin::UpstreamRow row =
+        row_of(status, tunnel_network(sources_.live.config()), responsive_members(sources_));
+    row.evidence = sources_.evidence(status);
+    return row;
+}
+
+admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) const {
     const service::Registry& registry = sources_.balancer->registry();
     admin::RoutesView view{.now = runtime::unix_seconds(), .revision = registry.table().revision};
     const admin::ServedGuards guards(served);
@@ -307,33 +311,28 @@ admin::RoutesView NodeViews::route_rows(std::span<const service::UpstreamStatus>
                                       rollout.pinned.empty() && rollout.failure.empty()};
     const std::uint16_t http_port = sources_.live.config().load_balancer_config.render.http_port;
     const std::optional<Network> tunnel = tunnel_network(sources_.live.config());
-    std::set<std::string> responsive = responsive_members(sources_.session());
-    responsive.insert(shown(sources_.live.config().node_name));
-    const service::Application* latest = nullptr;
-    for (const service::UpstreamStatus& status : statuses) {
-        // The statuses are sorted by application, so those of one route are adjacent.
-        const service::Application& shown = status.shown();
-        if (latest == nullptr || !service::same_pool(*latest, shown)) {
-            view.routes.push_back(route_row(shown));
-            view.routes.back().options = options_text(shown);
-            view.routes.back().is_in_proxy = false;
-            view.routes.back().passes_tls = service::passes_tls(shown);
-            view.routes.back().is_plain = service::is_plain(shown, http_port);
-            view.routes.back().guards = guards.of(shown);
-            view.routes.back().missing_standby = status.missing_standby;
-            view.routes.back().awaits_failback = status.awaits_failback;
-            view.routes.back().concurrency_limit = shown.options->concurrency_limit.value_or(0);
-            if (const auto& login = shown.options->forward_auth) {
-                view.routes.back().login = login->application;
-                view.routes.back().has_open_part =
-                    service::has_requests_without_login(*shown.options);
-            }
+    const std::set<std::string> responsive = responsive_members(sources_);
+    for (const service::SitePlan& site : registry.plan().sites) {
+        const service::Application& application = site.application();
+        admin::RouteRow& route = view.routes.emplace_back(route_row(application));
+        route.verdict = site.verdict;
+        route.options = options_text(application);
+        route.passes_tls = service::passes_tls(application);
+        route.is_plain = service::is_plain(application, http_port);
+        route.guards = guards.of(application);
+        route.missing_standby = site.upstreams.front().missing_standby;
+        route.awaits_failback = site.upstreams.front().awaits_failback;
+        route.concurrency_limit = application.options->concurrency_limit.value_or(0);
+        if (const auto& login = application.options->forward_auth) {
+            route.login = login->application;
+            route.has_open_part = service::has_requests_without_login(*application.options);
         }
-        latest = &shown;
-        admin::RouteRow& route = view.routes.back();
-        route.upstreams.push_back(row_of(status, tunnel, responsive));
-        route.upstreams.back().evidence = sources_.evidence(status);
-        route.is_in_proxy = route.is_in_proxy || running.routes(status);
+        route.is_in_proxy = false;
+        for (const service::UpstreamStatus& status : site.upstreams) {
+            route.upstreams.push_back(row_of(status, tunnel, responsive));
+            route.upstreams.back().evidence = sources_.evidence(status);
+            route.is_in_proxy = route.is_in_proxy || running.routes(status);
+        }
     }
     view.vacant = admin::vacant_rows(registry, guards);
     for (admin::VacantRow& row : view.vacant) {
@@ -525,7 +524,7 @@ std::vector<admin::ClosedRow> closed_rows(const Balancer& balancer,
                                           const std::vector<admin::RouteRow>& routes,
                                           std::uint16_t http_port) {
     const service::Registry& registry = balancer.registry();
-    return admin::closed_rows(registry.table(), registry.vacant_sites(), left_out, routes,
+    return admin::closed_rows(registry.table(), registry.plan().vacant, left_out, routes,
                               http_port);
 }
 

@@ -117,11 +117,7 @@ class NodeViews {
     [[nodiscard]] admin::MembersView members();
     /// Empty on a backend.
     [[nodiscard]] admin::RoutesView routes() const;
-    /// Only `routes` and `vacant`, for some of a balancer's upstreams in the order of
-    /// Registry::statuses(). The rows list the guards in `served`, or the announced guards if it is
-    /// null.
-    [[nodiscard]] admin::RoutesView route_rows(std::span<const service::UpstreamStatus> statuses,
-                                               const service::RoutingTable* served) const;
+    [[nodiscard]] admin::UpstreamRow upstream_row(const service::UpstreamStatus& status) const;
     [[nodiscard]] admin::StatusView status() const { return status(routes()); }
     /// The same, for callers that have the routes already: with thousands of routes they cost the
     /// most.
@@ -136,6 +132,8 @@ class NodeViews {
     [[nodiscard]] std::vector<admin::OwnApplication> own_applications() const;
 
   private:
+    /// The rows list the guards in `served`, or the announced guards if it is null.
+    [[nodiscard]] admin::RoutesView route_rows(const service::RoutingTable* served) const;
     [[nodiscard]] admin::Judgement judged(const admin::RoutesView& routes,
                                           const admin::StatusView& status) const;
     [[nodiscard]] Problem unreadable_packets() const;

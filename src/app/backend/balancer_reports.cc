@@ -23,9 +23,9 @@ constexpr Duration proxy_probe_longest = std::chrono::milliseconds{1500};
 
 /// The applications that the balancer does not route, and those that its proxy does not accept.
 std::vector<service::RefusedApplication> refused_applications(
-    const std::vector<admin::RefusalRow>& refusals, const service::BackendReport& answer) {
+    const std::vector<service::Refusal>& refusals, const service::BackendReport& answer) {
     std::vector<service::RefusedApplication> refused;
-    for (const admin::RefusalRow& row : refusals) {
+    for (const service::Refusal& row : refusals) {
         if (row.is_served || row.kind == service::RefusalKind::UnreadableFile) continue;
         refused.push_back({row.application, admin::own_refusal_problem(row)});
     }
@@ -142,15 +142,15 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
 
 void BalancerReports::keep(const std::string& balancer, Report report) {
     std::erase_if(reports_, [this](const auto& each) { return !balancers_.answers(each.first); });
-    for (const admin::RefusalRow& row : report.refusals) {
+    for (const service::Refusal& row : report.refusals) {
         if (std::ranges::count(reports_[balancer].refusals, row) > 0) continue;
         runtime::log_warning(admin::own_refusal_problem(row).text());
     }
     reports_[balancer] = std::move(report);
 }
 
-std::vector<admin::RefusalRow> BalancerReports::refusals() const {
-    std::vector<admin::RefusalRow> rows;
+std::vector<service::Refusal> BalancerReports::refusals() const {
+    std::vector<service::Refusal> rows;
     for (const auto& [balancer, report] : reports_) {
         if (!balancers_.answers(balancer)) continue;
         std::ranges::copy(report.refusals, std::back_inserter(rows));

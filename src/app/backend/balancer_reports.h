@@ -56,7 +56,7 @@ class BalancerReports {
     /// Returns one problem for each balancer that does not serve the announcement.
     [[nodiscard]] std::vector<Problem> delivery_problems() const { return deliveries_.problems(); }
     /// Of the other living balancers. `member_name` is the balancer's.
-    [[nodiscard]] std::vector<admin::RefusalRow> refusals() const;
+    [[nodiscard]] std::vector<service::Refusal> refusals() const;
     /// Of the other living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
     /// The union of service::BackendReport::still_served of the other living balancers.
@@ -66,7 +66,7 @@ class BalancerReports {
 
   private:
     struct Report {
-        std::vector<admin::RefusalRow> refusals{};
+        std::vector<service::Refusal> refusals{};
         std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
         std::vector<std::string> still_served{};

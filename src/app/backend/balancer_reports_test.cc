@@ -61,7 +61,7 @@ TEST(BalancerReports, knows_whether_a_refused_application_is_still_served) {
     const ReportedBackend backend(Json::parse(R"({"refusals": [
         {"application": "shop", "reason": "allow: not as b2 announces", "served": true},
         {"application": "wiki", "reason": "ü"}]})"));
-    const std::vector<admin::RefusalRow> expected = {
+    const std::vector<service::Refusal> expected = {
         {"lb", "shop", "allow: not as b2 announces", true}, {"lb", "wiki", "\\xc3\\xbc", false}};
     EXPECT_EQ(backend.reports.refusals(), expected);
     EXPECT_EQ(backend.delivery.state, service::Delivery::State::Refused);

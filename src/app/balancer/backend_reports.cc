@@ -26,13 +26,13 @@ BackendReports::BackendReports(RegistryDriver& routes, ProxyDriver& proxy, Deliv
     calls.serve(service::rotation_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     const auto request = read_struct<service::RotationRequest>(body);
-                    if (!request || !routes_.registry().knows(from)) return;
+                    if (!request || !routes_.registry().members().knows(from)) return;
                     reply(struct_json(rotation_of(from, *request)));
                 });
     calls.serve(service::refusals_topic,
                 [this](const auto& from, const Json& body, const auto& reply) {
                     const auto request = read_struct<service::ReportRequest>(body);
-                    if (!request || !routes_.registry().knows(from)) return;
+                    if (!request || !routes_.registry().members().knows(from)) return;
                     asked_(from);
                     service::BackendReport report = refusals_of(from);
                     add_delivery(from, *request, report);
@@ -56,7 +56,8 @@ void BackendReports::add_delivery(const std::string& member, const service::Repo
             return each.listen_port == out.listen_port &&
                    equal_but_for_case(each.name.text(), out.application);
         };
-        if (std::ranges::none_of(routes_.registry().applications_of(member), is_it)) continue;
+        if (std::ranges::none_of(routes_.registry().members().applications_of(member), is_it))
+            continue;
         const Problem problem = admin::left_out_problem(admin::left_out_row(out), proxy_.name());
         report.left_out.push_back({out.application, problem});
     }
@@ -98,7 +99,7 @@ service::RotationReport BackendReports::rotation_of(const std::string& member,
     // Only a table that this process has built names its upstreams.
     const bool is_known =
         served != nullptr && proxy_.is_served() && !proxy_.rollout().serves_pinned;
-    const std::vector<service::UpstreamStatus> statuses = registry.statuses();
+    const std::vector<service::UpstreamStatus>& statuses = registry.plan().upstreams;
     const service::RotationFacts facts{statuses, (is_known ? *served : registry.table()).routes,
                                        proxy_.is_silent(), routes_.start().met_at(),
                                        holds_requests_};
@@ -115,9 +116,9 @@ service::RotationReport BackendReports::rotation_of(const std::string& member,
 
 service::BackendReport BackendReports::refusals_of(const std::string& member) const {
     const service::Registry& registry = routes_.registry();
-    const auto refusals =
-        std::ranges::equal_range(registry.refusals(), member, {}, &service::Refusal::member_name);
-    service::BackendReport report{registry.replaced_guards(member),
+    const auto refusals = std::ranges::equal_range(registry.plan().refusals, member, {},
+                                                   &service::Refusal::member_name);
+    service::BackendReport report{replaced_guards(registry.facts(), member),
                                   {refusals.begin(), refusals.end()}};
     for (const admin::FaultRow& each :
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {

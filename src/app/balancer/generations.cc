@@ -9,6 +9,7 @@
 #include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/line_diff.h"
+#include "service/routing/operator_commands.h"
 #include "service/table/guard_record.h"
 #include "text/text_format.h"
 
@@ -25,7 +26,8 @@ Problem lost_pin_problem() {
 
 std::set<std::uint64_t> current_epochs(const service::Registry& registry) {
     std::set<std::uint64_t> epochs;
-    for (const auto& [site, record] : registry.memory().caches) epochs.insert(record.epoch);
+    for (const auto& [site, record] : registry.facts().ledger.caches.records())
+        epochs.insert(record.epoch);
     return epochs;
 }
 
@@ -33,8 +35,9 @@ std::set<std::uint64_t> current_epochs(const service::Registry& registry) {
 /// it is served, and would bring those back afterwards.
 void empty_other_caches(RegistryDriver& routes, const std::string& pinned_text) {
     const std::set<std::uint64_t> used = proxy::cache_epochs_in(pinned_text);
-    routes.change(
-        [&used](service::Registry* registry) { registry->keep_caches(runtime::now(), used); });
+    routes.change([&used](service::Registry* registry) {
+        service::keep_caches(*registry, runtime::now(), used);
+    });
 }
 
 }  // namespace
@@ -114,8 +117,8 @@ void Generations::pin(const Generation& generation, const GenerationTexts& texts
 void Generations::unpin(Shown unpinned) {
     const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
     // An operator who only ends a rollback must not accept weaker guards by accident.
-    if (!is_pinned && routes_.registry().lost_guards()) {
-        const std::vector<std::string>& closed = routes_.registry().weakened_sites();
+    if (!is_pinned && routes_.registry().facts().ledger.lost_guards) {
+        const std::vector<std::string>& closed = routes_.registry().plan().weakened_sites;
         const std::string done =
             "the loss of guards is accepted: each site has the guards that its backends announce" +
             (closed.empty() ? "" : "; now less protected than before: " + shortened_list(closed));

@@ -57,7 +57,7 @@ void HoldGateDriver::handle_moved() {
         return;
     }
     drop_disconnected();
-    gate_.set_upstreams(runtime::now(), routes, registry_.statuses());
+    gate_.set_upstreams(runtime::now(), routes, registry_.plan().upstreams);
     run_actions();
 }
 
@@ -69,7 +69,7 @@ std::size_t HoldGateDriver::waiting_max() const {
 /// Drained backends are included, because their running requests keep their slots.
 std::size_t HoldGateDriver::count_site_connections(const std::string& site) const {
     std::set<std::string> addresses;
-    for (const service::UpstreamStatus& each : registry_.statuses()) {
+    for (const service::UpstreamStatus& each : registry_.plan().upstreams) {
         if (each.shown().options->concurrency_limit && proxy::concurrency_key(each.shown()) == site)
             addresses.insert(service::target_address(*each.application, each.endpoint));
     }

@@ -147,14 +147,14 @@ void LockoutDriver::handle_served(const ProxyDriver& proxy, const service::Regis
     serves_registry_ = !view.serves_pinned && proxy.shared_served_table();
     if (view.serves_pinned) compare_pinned(view.generation, begun_at);
     if (serves_registry_)
-        compare({proxy.shared_served_table(), registry.guarded_closed()}, begun_at);
+        compare({proxy.shared_served_table(), registry.plan().closed_guards}, begun_at);
 }
 
 void LockoutDriver::handle_registry(const service::Registry& registry) {
     if (!serves_registry_ || !watch_->watches_closed_site()) return;
     const service::ServedSites& served = watch_->served();
     if (served.table->revision != registry.table().revision) return;  // A rollout follows.
-    std::vector<service::Application> guards = registry.guarded_closed();
+    std::vector<service::Application> guards = registry.plan().closed_guards;
     if (guards != served.guarded_closed) compare({served.table, std::move(guards)}, 0);
 }
 

@@ -49,7 +49,8 @@ BalancerMaintenance::BalancerMaintenance(runtime::FileThread& files,
         runtime::log_warning("maintenance: " + std::to_string(told - words_told_max) +
                              " more like these");
     }
-    registry_.set_maintenance(runtime::now(), list_);
+    registry_.configure(runtime::now(),
+                        [&](service::RoutingSettings& settings) { settings.maintenance = list_; });
 }
 
 void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
@@ -73,7 +74,8 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
                                     ", or for a different application on it"
                               : "")));
     }
-    registry_.set_maintenance(runtime::now(), list_);
+    registry_.configure(runtime::now(),
+                        [&](service::RoutingSettings& settings) { settings.maintenance = list_; });
     file_.save(files_, {.upstream_maintenance = list_},
                "maintenance of " + describe_target(target) + " is " + (on ? "on" : "off"), said);
 }
@@ -82,7 +84,8 @@ void BalancerMaintenance::take(bool on, const service::MaintenanceTarget& target
                                const std::string& reason) {
     if (on && list_.all().size() >= maintenance_max) return;
     on ? list_.add(target, reason) : void(list_.remove(target));
-    registry_.set_maintenance(runtime::now(), list_);
+    registry_.configure(runtime::now(),
+                        [&](service::RoutingSettings& settings) { settings.maintenance = list_; });
     file_.save(files_, {.upstream_maintenance = list_},
                "maintenance of " + describe_target(target) + " is " + (on ? "on" : "off"),
                [](const Result<std::string>& said) {
@@ -94,14 +97,14 @@ void BalancerMaintenance::take(bool on, const service::MaintenanceTarget& target
 Result<void> BalancerMaintenance::must_be_known(const service::MaintenanceTarget& target) const {
     std::vector<std::string_view> members;
     std::vector<std::string_view> applications;
-    const std::vector<service::BackendView> backends = registry_.backends();
+    const std::vector<service::BackendView> backends = registry_.members().views();
     for (const service::BackendView& backend : backends) {
         if (backend.applications.empty()) continue;
         members.push_back(backend.member_name);
         if (backend.member_name != target.member_name) continue;
         for (const auto& each : backend.applications) applications.push_back(each.name.text());
     }
-    for (const service::SiteRecord& site : registry_.vacant_sites()) {
+    for (const service::SiteRecord& site : registry_.plan().vacant) {
         if (std::ranges::count(site.members, target.member_name) == 0) continue;
         applications.push_back(site.application.name.text());
     }
@@ -125,7 +128,7 @@ std::string applications_left_without_backend(const service::Registry& registry,
         bool is_well = false;
     };
     std::map<std::string, Rest> rests;
-    for (const service::UpstreamStatus& each : registry.statuses()) {
+    for (const service::UpstreamStatus& each : registry.plan().upstreams) {
         const std::string& name = each.application->name.text();
         Rest& rest = rests[name];
         rest.is_concerned =

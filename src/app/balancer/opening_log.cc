@@ -22,8 +22,8 @@ void OpeningLog::begin(const service::RoutingTable& served) {
 }
 
 void OpeningLog::handle_table(const service::Registry& registry) {
-    report(watch_.handle_table(registry.table().routes, registry.guarded_closed(),
-                               registry.backends(), registry.changes()));
+    report(watch_.handle_table(registry.table().routes, registry.plan().closed_guards,
+                               registry.members().views(), registry.facts().ledger.sites));
 }
 
 std::vector<admin::Alert> OpeningLog::alerts() const {

@@ -91,10 +91,16 @@ void OutlierDriver::set_ejection(bool is_on) {
 void OutlierDriver::handle_requests(const service::InstanceKey& instance,
                                     const service::RequestOutcomes& outcomes) {
     outliers_.handle_requests(runtime::now(), instance, outcomes);
-    if (outcomes.may_have_written && registry_.handle_write(runtime::now(), instance)) changed_();
+    if (outcomes.may_have_written &&
+        registry_.update(runtime::now(), [&](service::RoutingFacts& facts) {
+            return facts.ledger.failovers.handle_write(instance);
+        }))
+        changed_();
     if (outcomes.answered > 0 &&
-        registry_.handle_response(runtime::now(), instance,
-                                  outcomes.is_sample || outcomes.answered > 1))
+        registry_.update(runtime::now(), [&](service::RoutingFacts& facts) {
+            return facts.health.slow.handle_response(runtime::now(), instance,
+                                                     outcomes.is_sample || outcomes.answered > 1);
+        }))
         changed_();
     run_actions();
 }
@@ -133,7 +139,9 @@ void OutlierDriver::probe_overloaded() {
             const auto ended = overload_runs_.extract(instance);  // It owns this function.
             if (service::is_refusal(outcome.status())) outliers_.handle_rejection(instance);
             overload_timer_.arm(runtime::now() + overload_probe_pause);
-            if (outcome.well && registry_.handle_response(runtime::now(), instance, true))
+            if (outcome.well && registry_.update(runtime::now(), [&](service::RoutingFacts& facts) {
+                    return facts.health.slow.handle_response(runtime::now(), instance, true);
+                }))
                 changed_();
         };
         overload_runs_.try_emplace(probe.instance, loop_,
@@ -150,7 +158,9 @@ void OutlierDriver::run_actions() {
     timer_.arm(outliers_.next_deadline());
     if (outliers_.findings() == handed_) return;
     handed_ = outliers_.findings();
-    registry_.set_outliers(runtime::now(), handed_);
+    registry_.update(runtime::now(), [&](service::RoutingFacts& facts) {
+        return facts.health.history.set_outliers(handed_);
+    });
     changed_();
 }
 

@@ -111,7 +111,7 @@ void ProxyDriver::roll_out() {
         registry_.table(), own_name_, container_applications_, container_endpoints_);
     rollout_.set_container_endpoints(container_endpoints_);
     rollout_.set_relayed(relay_.backends());
-    driver_.handle_shared_table(registry_.shared_table());
+    driver_.handle_shared_table(registry_.plan().table);
     cache_space_.handle_table(registry_.table());
     const std::string cache_proxies = proxy::generator_names(
         [](const proxy::Generator& each) { return each.cache_files != nullptr; });
@@ -242,7 +242,8 @@ void ProxyDriver::remember(const proxy::RolloutEnded& end) {
         generation = history_.find(end.generation).value_or(generation);
     history_.record(
         std::move(generation), std::move(text),
-        is_built ? service::render_guard_record(*served_table_, registry_.guarded_closed()) : "",
+        is_built ? service::render_guard_record(*served_table_, registry_.plan().closed_guards)
+                 : "",
         [name = end.generation](const Result<void>& kept) {
             if (kept) return;
             runtime::log_warning("generation " + name + " is not kept: " + kept.error().message);

@@ -11,6 +11,7 @@
 #include "problems/node_kinds.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/application/access_control.h"
+#include "service/routing/operator_commands.h"
 #include "service/sites/release_obstacle.h"
 #include "text/text_format.h"
 
@@ -76,12 +77,17 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
           registry_.handle_deadline(now);
           run_actions();
       }) {
-    if (config.has_applications) registry_.set_own_name(config.node_name);
-    registry_.seed_caches(static_cast<std::uint64_t>(runtime::random_call_number()));
-    registry_.expect_changes();
-    // A template chooses its TLS server name itself.
-    if (config.load_balancer_config.generator != "custom") registry_.verify_targets();
-    registry_.set_admission(runtime::now(), config.load_balancer_config.admission);
+    registry_.configure(runtime::now(), [&config](service::RoutingSettings& settings) {
+        if (config.has_applications) settings.own_name = config.node_name;
+        settings.admission = config.load_balancer_config.admission;
+        settings.fetches_changes = true;
+        // A template chooses its TLS server name itself.
+        settings.verifies_targets = config.load_balancer_config.generator != "custom";
+    });
+    registry_.update(runtime::now(), [](service::RoutingFacts& facts) {
+        facts.ledger.caches.seed(static_cast<std::uint64_t>(runtime::random_call_number()));
+        return false;
+    });
     outliers_.set_ejection(config.load_balancer_config.rotation.rotation.ejects_outliers);
     probe_host();
 }
@@ -102,15 +108,17 @@ void RegistryDriver::begin() {
 void RegistryDriver::apply(const Config& config) {
     const LoadBalancerConfig& given = config.load_balancer_config;
     std::map<std::string, std::vector<std::string>> replaced;
-    for (const service::BackendView& each : registry_.backends()) {
-        replaced[each.member_name] = registry_.replaced_guards(each.member_name);
+    for (const service::BackendView& each : registry_.members().views()) {
+        replaced[each.member_name] = replaced_guards(registry_.facts(), each.member_name);
     }
-    registry_.set_policy(runtime::now(), given.policy);
+    registry_.configure(runtime::now(), [&](service::RoutingSettings& settings) {
+        settings.policy = given.policy;
+        settings.rotation = given.rotation.rotation;
+        settings.admission = given.admission;
+    });
     for (const auto& [member, before] : replaced) {
-        if (registry_.replaced_guards(member) != before) refused_(member);
+        if (replaced_guards(registry_.facts(), member) != before) refused_(member);
     }
-    registry_.set_rotation(runtime::now(), given.rotation.rotation);
-    registry_.set_admission(runtime::now(), given.admission);
     outliers_.set_ejection(given.rotation.rotation.ejects_outliers);
     monitor_.set_config(given.rotation.sight);
 }
@@ -177,7 +185,12 @@ void RegistryDriver::change(const std::function<void(service::Registry*)>& chang
 }
 
 void RegistryDriver::set_foreign_sites(std::vector<service::ForeignSite> sites) {
-    if (registry_.set_foreign_sites(runtime::now(), std::move(sites))) run_actions();
+    std::ranges::sort(sites);
+    if (sites == registry_.facts().settings.foreign) return;
+    registry_.configure(runtime::now(),
+                        [&sites](service::RoutingSettings& settings) { settings.foreign = sites; });
+    registry_.settle(runtime::now());
+    run_actions();
 }
 
 void RegistryDriver::set_maintenance(bool on, const service::MaintenanceTarget& target,
@@ -200,18 +213,19 @@ Result<std::string> RegistryDriver::release(const std::string& subject, bool is_
     std::string done = name + " is released: its sites without a backend are forgotten, " +
                        "and access rules of backends that are gone no longer apply";
     if (released) return done;
-    const auto obstacle =
-        service::release_obstacle(registry_.statuses(), subject, [this](const std::string& member) {
+    const auto obstacle = service::release_obstacle(
+        registry_.plan().upstreams, subject, [this](const std::string& member) {
             using enum service::BackendPresence;
             if (monitor_.keeps_offline(member)) return Offline;
-            return registry_.is_unconfirmed(member) ? Unconfirmed : Running;
+            return registry_.members().is_unconfirmed(member) ? Unconfirmed : Running;
         });
     const auto is_guard_of_subject = [&subject](const service::OptionInForce* each) {
         const service::OptionChange& change = each->change;
         return service::has_guard(change.value()) &&
                service::is_called(change.application, subject);
     };
-    if (obstacle && std::ranges::any_of(registry_.changes().in_force(), is_guard_of_subject)) {
+    if (obstacle &&
+        std::ranges::any_of(registry_.facts().ledger.sites.in_force(), is_guard_of_subject)) {
         return fail(*obstacle +
                     ". To remove only a guard, run `scrimplb unset SITE KEY` on a backend");
     }
@@ -224,12 +238,12 @@ Result<std::string> RegistryDriver::release(const std::string& subject, bool is_
 
 void RegistryDriver::set_forgotten(const std::map<std::string, std::int64_t>& members) {
     registry_.handle_clock(runtime::now(), runtime::unix_seconds());
-    registry_.set_forgotten(runtime::now(), members);
+    registry_.handle_forgotten(runtime::now(), members);
     monitor_.handle_forgotten();
 }
 
 void RegistryDriver::accept_lost_guards() {
-    registry_.accept_lost_guards(runtime::now());
+    service::accept_lost_guards(registry_, runtime::now());
     start_.handle_accepted();
     run_actions();
 }
@@ -241,9 +255,9 @@ void RegistryDriver::arm_timer() {
 
 std::vector<Problem> RegistryDriver::problems() const {
     std::vector<Problem> all;
-    if (registry_.lost_guards()) {
+    if (registry_.facts().ledger.lost_guards) {
         all.push_back(
-            admin::lost_guards_problem(registry_.weakened_sites(), start_.awaits_operator()));
+            admin::lost_guards_problem(registry_.plan().weakened_sites, start_.awaits_operator()));
     }
     if (monitor_.guarded() > 0) {
         all.push_back(
@@ -280,7 +294,7 @@ void RegistryDriver::run_actions() {
                    *action);
     }
     roll_out_if_due();
-    if (any_refused || registry_.refusals().size() != told_refusals_.size()) tell_refused();
+    if (any_refused || registry_.plan().refusals.size() != told_refusals_.size()) tell_refused();
     arm_timer();
     hooks_.moved();
 }
@@ -293,7 +307,7 @@ void RegistryDriver::roll_out_if_due() {
     if (start_.poll_action()) rollout_latest_ = std::min(rollout_latest_, now + wait_max);
     if (rollout_latest_ == never) return;
     awaits_certificates_ =
-        now < rollout_latest_ && (registry_.targets().is_undecided() ||
+        now < rollout_latest_ && (registry_.facts().health.targets.is_undecided() ||
                                   (awaits_certificates_ && !registry_.settled_revision()));
     if (awaits_certificates_) return;
     rollout_latest_ = never;
@@ -302,9 +316,9 @@ void RegistryDriver::roll_out_if_due() {
 
 void RegistryDriver::tell_refused() {
     std::vector<service::Refusal> changed;
-    std::ranges::set_symmetric_difference(told_refusals_, registry_.refusals(),
+    std::ranges::set_symmetric_difference(told_refusals_, registry_.plan().refusals,
                                           std::back_inserter(changed));
-    told_refusals_ = registry_.refusals();
+    told_refusals_ = registry_.plan().refusals;
     const auto repeated = std::ranges::unique(changed, {}, &service::Refusal::member_name);
     changed.erase(repeated.begin(), repeated.end());
     for (const service::Refusal& each : changed) refused_(each.member_name);

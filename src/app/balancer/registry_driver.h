@@ -76,7 +76,7 @@ class RegistryDriver {
     /// Forgets the sites and rules of an application or a domain whose backends are gone, and
     /// returns a sentence for the operator. With `is_repeated`, they may be forgotten already.
     [[nodiscard]] Result<std::string> release(const std::string& subject, bool is_repeated);
-    /// See Registry::set_forgotten().
+    /// See Registry::handle_forgotten().
     void set_forgotten(const std::map<std::string, std::int64_t>& members);
     void accept_lost_guards();
 

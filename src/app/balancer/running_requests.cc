@@ -56,7 +56,7 @@ void RunningRequests::set_upstreams(std::span<const service::UpstreamStatus> sta
 
 void RunningRequests::schedule() {
     if (is_scanning_) return;
-    if (!routes_.registry().unproven_standbys().empty())
+    if (!routes_.registry().facts().ledger.failovers.unproven_standbys().empty())
         return timer_.arm(scanned_at_ + standby_scan_pause);
     timer_.arm(replicas_.empty() ? never : scanned_at_ + replica_scan_pause);
 }
@@ -64,7 +64,8 @@ void RunningRequests::schedule() {
 void RunningRequests::scan() {
     Activities wanted;
     for (const auto& [application, endpoint] : replicas_) wanted[endpoint];
-    for (const Endpoint& each : routes_.registry().unproven_standbys()) wanted[each];
+    for (const Endpoint& each : routes_.registry().facts().ledger.failovers.unproven_standbys())
+        wanted[each];
     const bool is_marked =
         marks_long_lived_ && routes_.registry().table().routes.size() <= proxy::marked_routes_max;
     const auto read = [wanted = std::move(wanted), is_marked]() -> Result<Activities> {
@@ -90,7 +91,7 @@ void RunningRequests::report(const Activities& activities, bool is_marked) {
         if (found != activities.end() && found->second.has_stalled())
             routes_.outliers().handle_requests(instance, {.unanswered = 1});
     }
-    if (routes_.registry().unproven_standbys().empty()) return;
+    if (routes_.registry().facts().ledger.failovers.unproven_standbys().empty()) return;
     service::StandbyCheck check;
     // Without the mark, a busy WebSocket looks like an idle connection.
     if (const runtime::TrafficDriver* const reports = traffic_.write_reports();
@@ -101,7 +102,9 @@ void RunningRequests::report(const Activities& activities, bool is_marked) {
         }
     }
     routes_.change([&check](service::Registry* registry) {
-        registry->handle_standby_check(runtime::now(), check);
+        registry->update(runtime::now(), [&](service::RoutingFacts& facts) {
+            return facts.ledger.failovers.handle_check(runtime::now(), check);
+        });
     });
 }
 

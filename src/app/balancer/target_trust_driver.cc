@@ -22,12 +22,15 @@ TargetTrustDriver::TargetTrustDriver(boost::asio::io_context& loop, service::Reg
       ca_file_(std::move(ca_file)),
       checked_(std::move(checked)),
       timer_(loop, [this](Instant now) {
-          while (const auto wanted = registry_.poll_certificate_check(now)) start(*wanted);
+          registry_.update(now, [&](service::RoutingFacts& facts) {
+              while (const auto wanted = facts.health.targets.poll_check(now)) start(*wanted);
+              return false;
+          });
           arm_timer();
       }) {}
 
 void TargetTrustDriver::arm_timer() {
-    timer_.arm(std::max(runtime::now(), registry_.targets().next_deadline()));
+    timer_.arm(std::max(runtime::now(), registry_.facts().health.targets.next_deadline()));
 }
 
 void TargetTrustDriver::start(const service::CertificateCheck& wanted) {
@@ -53,7 +56,10 @@ void TargetTrustDriver::handle_outcome(const service::TargetName& subject, const
     running.results[endpoint] = outcome.well ? "" : outcome.reason;
     if (running.results.size() < running.runs.size()) return;
     const auto ended = running_.extract(subject);
-    registry_.handle_certificates(runtime::now(), ended.key(), ended.mapped().results);
+    registry_.update(runtime::now(), [&](service::RoutingFacts& facts) {
+        return facts.health.targets.handle_results(runtime::now(), ended.key(),
+                                                   ended.mapped().results);
+    });
     checked_();
 }
 

@@ -1,6 +1,4 @@
-// Computes Registry::statuses() after a change, once for all that follow the upstreams.
-//
-// Cost: a millisecond for a thousand upstreams, at most five times a second.
+// Passes the upstreams of the latest plan to a listener, at most five times a second.
 #pragma once
 
 #include <chrono>
@@ -18,7 +16,6 @@ namespace scrimp::app {
 /// The loop must not run on after this object is destroyed.
 class UpstreamFeed {
   public:
-    /// The statuses refer to the registry's table: they are valid until the registry is changed.
     using Listener = std::function<void(const std::vector<service::UpstreamStatus>&)>;
 
     /// `registry` must outlive this object.
@@ -26,7 +23,8 @@ class UpstreamFeed {
                  Listener listener)
         : timer_(loop, [this, &registry, listener = std::move(listener)](Instant now) {
               earliest_ = now + pause;
-              listener(registry.statuses());
+              const auto plan = registry.shared_plan();  // A listener may change the registry.
+              listener(plan->upstreams);
           }) {}
 
     /// The registry may have changed. The listener is called from the loop, as soon as allowed.

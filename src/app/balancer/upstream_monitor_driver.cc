@@ -10,7 +10,7 @@
 #include "runtime/loop/timer.h"
 #include "text/text_format.h"
 
-#include "service/routing/registry.h"
+#include "service/routing/probe_results.h"
 #include "service/upstreams/overload.h"
 
 namespace scrimp::app {
@@ -24,7 +24,7 @@ UpstreamMonitorDriver::UpstreamMonitorDriver(boost::asio::io_context& loop,
     : registry_(registry),
       budget_(budget),
       told_(std::move(told)),
-      monitor_(config, registry),
+      monitor_(service::monitor_of(registry, config)),
       prober_(loop,
               [this](const service::ProbePort& probe, service::PortAnswer answer) {
                   monitor_.handle_probed(runtime::now(), probe, answer);
@@ -112,13 +112,12 @@ void UpstreamMonitorDriver::handle_forward(Instant now, const service::PassEvent
     // The member is alive again. The monitor sends no UpstreamUp for what it reported before the
     // death.
     const std::string& name = forward.event.member.profile->name;
-    for (const Endpoint& endpoint : registry_.endpoints_of(name))
+    for (const Endpoint& endpoint : registry_.members().endpoints_of(name))
         stale_connections_.handle_back(endpoint);
 }
 
 void UpstreamMonitorDriver::handle_missing(Instant now, const service::UpstreamDown& missing) {
-    registry_.handle_unavailable(now, missing.member_name, missing.endpoint, missing.reason,
-                                 missing.stays);
+    note_probe(registry_, now, missing);
     report(missing);
     // A host that refuses connections closes its open connections itself.
     const bool is_silent = !missing.reason.empty() && missing.reason != service::reason::refused;
@@ -132,14 +131,15 @@ void UpstreamMonitorDriver::handle_missing(Instant now, const service::UpstreamD
 }
 
 void UpstreamMonitorDriver::handle_back(Instant now, const service::UpstreamUp& back) {
-    registry_.handle_available(now, back.member_name, back.endpoint);
+    note_probe(registry_, now, back);
     stale_connections_.handle_back(back.endpoint);
     budget_.info(upstream_name(back.member_name, back.endpoint) + " responds again");
 }
 
 std::string UpstreamMonitorDriver::upstream_name(const std::string& member,
                                                  const Endpoint& endpoint) const {
-    const std::span<const service::Application> applications = registry_.applications_of(member);
+    const std::span<const service::Application> applications =
+        registry_.members().applications_of(member);
     const auto found =
         std::ranges::find(applications, endpoint.port, &service::Application::application_port);
     if (found == applications.end()) return shown(member) + " at " + endpoint.text();

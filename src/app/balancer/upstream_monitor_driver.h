@@ -19,9 +19,10 @@
 #include "runtime/drivers/port_prober.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/timer.h"
-#include "service/routing/upstream_monitor.h"
+#include "service/routing/registry.h"
 #include "service/table/routing_table.h"
 #include "service/upstreams/upstream_history.h"
+#include "service/upstreams/upstream_monitor.h"
 
 namespace scrimp::app {
 
@@ -41,13 +42,13 @@ class UpstreamMonitorDriver {
     void handle_doubt(const std::string& member_name);
     void handle_blackout();
     void set_config(const service::UpstreamMonitorConfig& config);
-    /// Call after Registry::set_forgotten.
+    /// Call after Registry::handle_forgotten.
     void handle_forgotten();
     /// See UpstreamMonitor::keeps_offline.
     [[nodiscard]] bool keeps_offline(const std::string& shown_name) const {
         return monitor_.keeps_offline(shown_name);
     }
-    /// Takes Registry::statuses().
+    /// Takes RoutingPlan::upstreams.
     void set_upstreams(const std::vector<service::UpstreamStatus>& statuses);
     /// The proxy is about to get this table.
     void handle_table(const service::RoutingTable& table) {

@@ -32,9 +32,9 @@
 #include "service/application/metadata.h"
 #include "service/entrance/records.h"
 #include "service/members/policy.h"
-#include "service/routing/upstream_monitor.h"
 #include "service/tunnel/addresses.h"
 #include "service/upstreams/upstream_history.h"
+#include "service/upstreams/upstream_monitor.h"
 #include "swim/config.h"
 
 namespace scrimp::app {

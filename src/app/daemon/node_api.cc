@@ -179,7 +179,7 @@ NodeActions RunningNode::node_actions() {
                     };
                     return peers_.offline.has(name) ||
                            (balancer() &&
-                            std::ranges::any_of(balancer()->registry().vacant_sites(), was_its));
+                            std::ranges::any_of(balancer()->registry().plan().vacant, was_its));
                 },
             .records = *peers_.records,
             .deliveries = deliveries(),

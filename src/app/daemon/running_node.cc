@@ -9,6 +9,7 @@
 #include "app/config/made_name.h"
 #include "app/config/sections.h"
 #include "app/state/state_directory.h"
+#include "service/routing/stored_routing.h"
 
 namespace scrimp::app {
 
@@ -149,7 +150,7 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         if (balancing_.history) balancing_.history->handle_table();
     };
     const auto update_rules = [this] {
-        snapshot_.handle_rules(balancer()->registry().records_revision());
+        snapshot_.handle_rules(balancer()->registry().facts().ledger.revision());
     };
     deliveries()->set_rule_store({.delivery =
                                       [this, update_rules] {
@@ -201,7 +202,7 @@ void RunningNode::answer_invitations() {
             balancing_.names->list({.members = session()->members(),
                                     .offline = peers_.offline.rows(),
                                     .absent_balancers = peers_.offline.absent_balancers(),
-                                    .vacant_sites = balancer()->registry().vacant_sites(),
+                                    .vacant_sites = balancer()->registry().plan().vacant,
                                     .tunnel_peers = tunnel() ? &tunnel()->peers() : nullptr,
                                     .is_forgotten = [this](const auto& name) {
                                         return peers_.records->is_forgotten(name);
@@ -280,7 +281,8 @@ void RunningNode::start_options(const service::RoutingMemory& routing) {
 
 service::RoutingMemory RunningNode::routing_to_remember() const {
     service::RoutingMemory routing =
-        balancer() ? balancer()->registry().memory() : service::RoutingMemory();
+        balancer() ? routing_memory(balancer()->registry().facts(), balancer()->registry().table())
+                   : service::RoutingMemory();
     if (!peers_.options) return routing;
     if (!balancer()) routing.records = peers_.records->changes().records();
     routing.file_values = peers_.options->file_values();
@@ -306,7 +308,8 @@ RunningNode::Members RunningNode::members_to_remember() {
     Members members =
         session() ? session()->members_to_remember() : cluster_.remembered.value_or(Members());
     if (balancer() && backend() && session()) members.push_back(announcer_.as_member(endpoint()));
-    if (balancer()) balancer()->registry().note_waiting(members);
+    if (balancer())
+        note_waiting(balancer()->registry().facts(), balancer()->registry().table(), members);
     return members;
 }
 
@@ -350,7 +353,7 @@ Listeners RunningNode::listeners() {
                 },
             .keeps =
                 [this](const std::string& member) {
-                    return balancer() && balancer()->registry().knows(member);
+                    return balancer() && balancer()->registry().members().knows(member);
                 }};
 }
 

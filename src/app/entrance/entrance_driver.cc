@@ -38,7 +38,7 @@ std::vector<std::string> cluster_ids(const wire::Envelope& envelope) {
 }
 
 bool reaches_backends(const service::Registry& registry) {
-    return std::ranges::any_of(registry.statuses(), [](const auto& upstream) {
+    return std::ranges::any_of(registry.plan().upstreams, [](const auto& upstream) {
         return upstream.condition.state != service::Availability::Unavailable;
     });
 }
@@ -101,8 +101,8 @@ service::BalancerFacts EntranceDriver::facts(Instant now) {
         .proxy_has_sites =
             served != nullptr && (!served->routes.empty() || registry.table().routes.empty()),
         .awaited_certificate = parts_.certificates.first_awaited(),
-        .lacks_backends = !own_.reaches_backends &&
-                          (registry.announced_by_all() > 0 || !registry.vacant_sites().empty())};
+        .lacks_backends = !own_.reaches_backends && (registry.members().application_count() > 0 ||
+                                                     !registry.plan().vacant.empty())};
     if (names_.size() > balancer_names_max) names_.clear();
     for (const auto& [name, answers] : parts_.balancers.all()) {
         const std::string id = public_id(name);

@@ -58,7 +58,7 @@ void SiteCertificates::update() {
     const service::RoutingTable* const served = proxy_.served_table();
     admin::TlsDomains domains;
     if (served != nullptr && proxy_.generator().serves_generation) {
-        domains = admin::tls_domains(*served, registry_.vacant_sites(), http_port_);
+        domains = admin::tls_domains(*served, registry_.plan().vacant, http_port_);
         passed_.set_probes(admin::passed_probes(*served));
     }
     const admin::CertificatePlan::Update next = plan_.update(facts(), domains);

@@ -84,7 +84,7 @@ void HistoryDriver::handle_deployment(const std::string& backend, const Json& bo
     const auto notice = read_struct<service::DeploymentNotice>(body);
     if (!notice) return;
     std::set<std::string> places;
-    for (const service::Application& each : registry_.applications_of(backend)) {
+    for (const service::Application& each : registry_.members().applications_of(backend)) {
         if (notice->applications.contains(each.name.text()))
             places.insert(admin::history_place(each));
     }

@@ -41,8 +41,9 @@ void VisitDriver::handle_requests(const service::InstanceKey& instance,
 
 void VisitDriver::handle_asked(const std::string& member) {
     if (!askers_.insert(member).second) return;
-    std::erase_if(
-        askers_, [this](const std::string& each) { return !parts_.routes.registry().knows(each); });
+    std::erase_if(askers_, [this](const std::string& each) {
+        return !parts_.routes.registry().members().knows(each);
+    });
 }
 
 /// The answer is stored, because a backend does not ask again after a quick restart of this node.
@@ -65,7 +66,9 @@ void VisitDriver::run_due(Instant now) {
         parts_.routes.outliers().handle_requests(each.instance, each.outcome);
     if (watch_.take_change(now)) {
         parts_.routes.change([this](service::Registry* registry) {
-            registry->set_visit_findings(runtime::now(), watch_.findings());
+            registry->update(runtime::now(), [&](service::RoutingFacts& facts) {
+                return facts.health.set_visits(watch_.findings());
+            });
         });
         parts_.evidence_changed();
     }

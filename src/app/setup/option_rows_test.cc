@@ -19,7 +19,9 @@
 #include "service/application/access_control.h"
 #include "service/application/local.h"
 #include "service/queries/calls.h"
+#include "service/routing/peer_records.h"
 #include "service/routing/registry_fixture_test.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/site_records.h"
 #include "service/table/guard_record.h"
 #include "text/json_writer.h"
@@ -195,8 +197,9 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         service::RoutingMemory memory;
         std::size_t unreadable = 0;
         const auto members = service::parse_snapshot(
-            service::render_snapshot({login_, backend}, balancer_.registry.memory()), &memory,
-            nullptr, &unreadable);
+            service::render_snapshot({login_, backend}, routing_memory(balancer_.registry.facts(),
+                                                                       balancer_.registry.table())),
+            &memory, nullptr, &unreadable);
         EXPECT_EQ(unreadable, 0U);
         service::Registry restarted({}, policy_);
         restarted.restore(Instant{}, members.value(), memory);
@@ -259,12 +262,14 @@ TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper)
     }
     if (service::is_standby(shop_)) {
         announce(balancer_, "b2", {plain("shop")});
-        EXPECT_TRUE(service::is_standby(balancer_.registry.applications_of("b1").front()));
+        EXPECT_TRUE(
+            service::is_standby(balancer_.registry.members().applications_of("b1").front()));
         EXPECT_EQ(options_of_shop(table), service::Options{}) << "it describes one backend";
         return;
     }
     if (shop_.options->shared_data) {
-        EXPECT_TRUE(balancer_.registry.applications_of("b1").front().options->shared_data);
+        EXPECT_TRUE(
+            balancer_.registry.members().applications_of("b1").front().options->shared_data);
         EXPECT_EQ(options_of_shop(table), service::Options{}) << "the proxy does not need it";
         return;
     }
@@ -294,12 +299,13 @@ TEST_P(EveryGuard, survives_a_backend_without_it_a_move_a_restart_and_the_way_to
     EXPECT_EQ(after_restart(without), *shop_.options);
 
     service::PeerCall call{.topic = "records", .from = "b0"};
-    service::write_site_records(call.body, balancer_.registry.memory().records);
+    service::write_site_records(
+        call.body, routing_memory(balancer_.registry.facts(), balancer_.registry.table()).records);
     service::Hearing peer;
     announce(peer, "b0", {plain("login")});
-    peer.registry.handle_records(
-        peer.now, "b0",
-        service::read_site_records(service::decode_call(encode_call(call)).value().body));
+    merge_peer_records(peer.registry, peer.now, "b0",
+                       {.sites = service::read_site_records(
+                            service::decode_call(encode_call(call)).value().body)});
     announce(peer, "b2", {plain("shop")});
     EXPECT_EQ(options_of_shop(peer.registry.table()), *shop_.options);
 }

@@ -7,7 +7,8 @@
 #include "admin/views/site_routes.h"
 #include "plan/sites/access_changes.h"
 #include "plan/sites/bypasses.h"
-#include "service/routing/registry.h"
+#include "service/routing/dry_run.h"
+#include "service/routing/option_intake.h"
 #include "service/sites/login_watch.h"
 #include "service/table/places.h"
 #include "service/table/route_index.h"
@@ -76,16 +77,16 @@ Evaluation compare_views(const ClusterView& before, const ClusterView& after,
     return evaluation;
 }
 
-std::vector<Rejection> new_rejections(const service::Registry& before,
-                                      const service::Registry& after, const std::string& member,
+std::vector<Rejection> new_rejections(const service::RoutingPlan& before,
+                                      const service::RoutingPlan& after, const std::string& member,
                                       const Proposal& proposal) {
     std::vector<Rejection> rejections;
-    for (const service::Refusal& refusal : after.refusals()) {
+    for (const service::Refusal& refusal : after.refusals) {
         const bool is_proposed =
             refusal.application.empty()
                 ? !proposal.applications.empty()
                 : std::ranges::count(proposal.names, lower(refusal.application)) > 0;
-        const bool is_old = std::ranges::binary_search(before.refusals(), refusal);
+        const bool is_old = std::ranges::binary_search(before.refusals, refusal);
         if (refusal.member_name == member && !refusal.is_served && is_proposed &&
             (proposal.lists_all_rejections || !is_old))
             rejections.push_back({refusal.application, refusal.reason, refusal.kind, is_old});
@@ -94,18 +95,18 @@ std::vector<Rejection> new_rejections(const service::Registry& before,
 }
 
 /// A site that waits for an offline backend has not ended.
-std::set<service::SiteKey> ending_sites(const service::Registry& before,
-                                        const service::Registry& after) {
-    if (before.changes().changes_hash() == 0) return {};
-    const service::RouteIndex earlier(before.table());
-    const service::RouteIndex later(after.table());
+std::set<service::SiteKey> ending_sites(const service::DryRun& before,
+                                        const service::RoutingPlan& after) {
+    if (before.facts.ledger.sites.changes_hash() == 0) return {};
+    const service::RouteIndex earlier(*before.plan.table);
+    const service::RouteIndex later(*after.table);
     std::set<service::SiteKey> ended;
-    for (const service::OptionInForce* const each : before.changes().in_force()) {
+    for (const service::OptionInForce* const each : before.facts.ledger.sites.in_force()) {
         if (receiver_of_change(earlier, each->change) != nullptr &&
             receiver_of_change(later, each->change) == nullptr)
             ended.insert(each->change.site());
     }
-    for (const service::SiteRecord& each : after.vacant_sites())
+    for (const service::SiteRecord& each : after.vacant)
         ended.erase(service::SiteKey::first_of(each.application));
     return ended;
 }
@@ -147,31 +148,34 @@ service::RoutingTable pooled_table(std::vector<service::Application> application
 
 Evaluation evaluate(const service::Registry& registry, const std::string& member,
                     const Proposal& proposal) {
-    const std::span<const service::Application> current = registry.announced_by(member);
-    const auto before = registry.simulate(member, {current.begin(), current.end()});
+    const service::AnnouncedBackend* const backend = registry.members().find(member);
+    const std::vector<service::Application> current = backend == nullptr
+                                                          ? std::vector<service::Application>()
+                                                          : backend->announced().applications;
+    const auto before = dry_run(registry, member, current);
     if (!before) return {.unchecked = "it does not know this machine's applications yet"};
-    std::vector<service::FileValue> replaced = before->values_replaced_by(proposal.changes);
+    std::vector<service::FileValue> replaced = values_replaced_by(before->facts, proposal.changes);
     std::vector<service::OptionChange> changes = proposal.changes;
     for (service::OptionChange& each : changes) {
-        if (const auto* const known = registry.changes().find(each.option()))
+        if (const auto* const known = registry.facts().ledger.sites.find(each.option()))
             each.history.add(known->change.history);
         service::add_replaced_values(each, replaced);
     }
-    const auto after = registry.simulate(member, with_proposal(current, proposal), changes);
-    const service::RoutingTable table_before = before->guarded_table();
-    const service::RoutingTable table_after = after->guarded_table();
+    const auto after = dry_run(registry, member, with_proposal(current, proposal), changes);
+    const service::RoutingTable table_before = before->plan.guarded_table();
+    const service::RoutingTable table_after = after->plan.guarded_table();
     const std::string name = printable(member);
-    Evaluation evaluation =
-        compare_views({service::RouteIndex(table_before), before->backends()},
-                      {service::RouteIndex(table_after), after->backends()}, name, proposal);
+    Evaluation evaluation = compare_views(
+        {service::RouteIndex(table_before), before->facts.members.views()},
+        {service::RouteIndex(table_after), after->facts.members.views()}, name, proposal);
     evaluation.replaced = std::move(replaced);
-    if (registry.policy().has_cache)
+    if (registry.facts().settings.policy.has_cache)
         evaluation.caches = compare_caches(table_before, table_after, proposal.outdated);
-    evaluation.ended = ending_sites(*before, *after);
+    evaluation.ended = ending_sites(*before, after->plan);
     evaluation.dependents = dependent_sites(table_after, proposal);
-    evaluation.rejections = new_rejections(*before, *after, name, proposal);
-    for (const auto& [service, site] : after->missing_logins()) {
-        if (!before->missing_logins().contains(service) &&
+    evaluation.rejections = new_rejections(before->plan, after->plan, name, proposal);
+    for (const auto& [service, site] : after->plan.missing_logins) {
+        if (!before->plan.missing_logins.contains(service) &&
             std::ranges::count(proposal.names, service) > 0)
             evaluation.lost_logins.push_back({service, site.text()});
     }
@@ -179,9 +183,8 @@ Evaluation evaluate(const service::Registry& registry, const std::string& member
         domain && proposal.listen_port != 0) {
         evaluation.has_prediction = true;
         evaluation.overruled =
-            service::overruled_options(after->statuses(), name, *domain, proposal.listen_port,
-                                       after->superseded(member), !after->weakened_sites().empty());
-        evaluation.closed = admin::closed_paths(after->table(), *domain, proposal.listen_port);
+            service::overruled_options(after->plan, member, *domain, proposal.listen_port);
+        evaluation.closed = admin::closed_paths(*after->plan.table, *domain, proposal.listen_port);
     }
     return evaluation;
 }
@@ -193,7 +196,8 @@ Evaluation evaluate_alone(const service::RoutingPolicy& policy,
         .endpoint = parse_ip("192.0.2.1").value(),
         .metadata = service::encode_metadata(service::Role::LoadBalancer, {}).value().bytes};
     service::Registry registry(std::move(reserved_ports), policy);
-    registry.set_own_name(own.name);
+    registry.configure(
+        Instant(), [&own](service::RoutingSettings& settings) { settings.own_name = own.name; });
     registry.handle_own(Instant(), own);
     return evaluate(registry, own.name, proposal);
 }

@@ -114,7 +114,8 @@ TEST_F(Evaluating, says_which_caches_a_change_turns_off_or_empties) {
     EXPECT_EQ(review({app("a", "a.x")}).caches, "") << "this proxy has no cache";
     service::RoutingPolicy policy;
     policy.has_cache = true;
-    balancer_.registry.set_policy(balancer_.now, policy);
+    balancer_.registry.configure(
+        balancer_.now, [&](service::RoutingSettings& settings) { settings.policy = policy; });
     const std::string off = "this change turns off the cache of a.x";
     const std::string emptied = "this change empties the cache of a.x";
     for (const auto& [after, expected] : std::vector<std::pair<Lines, std::string>>{
@@ -165,7 +166,8 @@ TEST_F(Evaluating, counts_the_guards_of_other_backends_and_of_the_balancer) {
     announce("b2", {app("a", "a.x", office)});
     service::RoutingPolicy policy;
     policy.overrides["b"] = {.said = {.allow = {*parse_network("10.0.0.0/8")}}};
-    balancer_.registry.set_policy(balancer_.now, policy);
+    balancer_.registry.configure(
+        balancer_.now, [&](service::RoutingSettings& settings) { settings.policy = policy; });
     EXPECT_EQ(review({app("a", "a.x"), app("b", "b.x", "", 81)}).access, Lines{});
 }
 

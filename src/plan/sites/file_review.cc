@@ -10,6 +10,7 @@
 #include "base/strings.h"
 #include "plan/sites/access_changes.h"
 #include "service/application/option_rows.h"
+#include "service/routing/dry_run.h"
 #include "service/routing/registry.h"
 #include "text/json_fields.h"
 
@@ -135,9 +136,10 @@ std::vector<service::Application> with_overrides(std::span<const service::Applic
 
 std::vector<std::string> reload_lines(const service::RoutingPolicy& before,
                                       const service::Registry& registry) {
-    if (before.overrides == registry.policy().overrides) return {};
-    const service::RoutingTable earlier = registry.table_with(before);
-    const service::RoutingTable later = registry.table_with(registry.policy());
+    if (before.overrides == registry.facts().settings.policy.overrides) return {};
+    const service::RoutingTable earlier = dry_run(registry, before).guarded_table();
+    const service::RoutingTable later =
+        dry_run(registry, registry.facts().settings.policy).guarded_table();
     const auto changes = compare_access(service::RouteIndex(earlier), service::RouteIndex(later));
     if (!changes) return printed_lines({.unchecked = "there are too many sites to compare"});
     return printed_lines(

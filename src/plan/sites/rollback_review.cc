@@ -44,7 +44,7 @@ using SitesByTarget =
 SitesByTarget sites_by_target(const service::Registry& registry, const service::RouteIndex& present,
                               bool has_addresses) {
     SitesByTarget targets;
-    for (const service::UpstreamStatus& each : registry.statuses()) {
+    for (const service::UpstreamStatus& each : registry.plan().upstreams) {
         const std::string address = service::target_address(*each.application, each.endpoint);
         if (address.empty()) continue;
         for (const service::SiteKey& site : service::SiteKey::all_of(each.shown())) {
@@ -83,7 +83,7 @@ void add_reopened(const service::RouteIndex& earlier, const service::SiteKey& si
 
 RollbackReview review_rollback(const service::Registry& registry, const std::string& name,
                                const std::string& record) {
-    const service::RoutingTable present = registry.guarded_table();
+    const service::RoutingTable present = registry.plan().guarded_table();
     const auto earlier = service::parse_guard_record(record);
     if (!earlier) return {.lost = unknown_guards_text(present, name)};
     const service::RouteIndex now(present);

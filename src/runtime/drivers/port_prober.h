@@ -13,7 +13,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "service/routing/upstream_monitor.h"
+#include "service/upstreams/upstream_monitor.h"
 
 namespace scrimp::runtime {
 

@@ -35,7 +35,7 @@ std::optional<std::int64_t> AdmissionDecision::expires() const {
     return permit_ != nullptr ? permit_->expires : std::nullopt;
 }
 
-const Admission::Verified& Admission::verify(const std::string& permit) {
+const Admission::Verified& Admission::verify(const std::string& permit) const {
     if (const auto known = verified_.find(permit); known != verified_.end()) return known->second;
     if (verified_.size() >= verified_max) verified_.clear();
     const auto made = verify_permit(permit, config_.permit_keys).map([](const Permit& good) {
@@ -45,7 +45,8 @@ const Admission::Verified& Admission::verify(const std::string& permit) {
 }
 
 AdmissionDecision Admission::decide_for(const std::string& name, const Endpoint& address,
-                                        const std::string& permit, std::int64_t unix_seconds) {
+                                        const std::string& permit,
+                                        std::int64_t unix_seconds) const {
     AdmissionDecision gate;
     if (!config_.rules.empty()) {
         const auto rule = std::ranges::find_if(config_.rules, [&](const AdmissionRule& candidate) {

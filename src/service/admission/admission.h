@@ -62,16 +62,16 @@ class Admission {
     /// The text of a reason stays the same while its cause does.
     [[nodiscard]] AdmissionDecision decide_for(const std::string& name, const Endpoint& address,
                                                const std::string& permit,
-                                               std::int64_t unix_seconds);
+                                               std::int64_t unix_seconds) const;
 
   private:
     using Verified = Result<std::shared_ptr<const Permit>>;
-    [[nodiscard]] const Verified& verify(const std::string& permit);
+    [[nodiscard]] const Verified& verify(const std::string& permit) const;
 
     AdmissionConfig config_;
     /// By the permit's text. Each rebuild of the table needs the permits, and verifying a signature
     /// costs more than all other work for a member.
-    std::map<std::string, Verified> verified_;
+    mutable std::map<std::string, Verified> verified_;
 };
 
 }  // namespace scrimp::service

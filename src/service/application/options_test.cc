@@ -5,7 +5,6 @@
 #include "service/application/option_values.h"
 #include "service/application/options_json.h"
 #include "service/routing/registry_fixture_test.h"
-#include "service/routing/route_builder.h"
 #include "text/json.h"
 
 namespace scrimp::service {
@@ -255,7 +254,7 @@ TEST(Registry, pools_backends_whose_options_differ_and_takes_those_of_the_most) 
     EXPECT_EQ(hearing.registry.table().routes.front().upstreams.size(), 3u);
     EXPECT_EQ(hearing.registry.table().routes.front().application.options->body_limit_bytes,
               5u << 20);
-    for (const UpstreamStatus& status : hearing.registry.statuses()) {
+    for (const UpstreamStatus& status : hearing.registry.plan().upstreams) {
         EXPECT_TRUE(status.in_rotation) << status.member_name;
     }
 }
@@ -376,14 +375,15 @@ TEST(Registry, heeds_the_operators_options_over_announced_ones) {
     hearing.tell(Change::Joined, "b1",
                  metadata_of(shop(R"(,"hsts":true,"compression":false,"paths":["/a"])")));
     hearing.now += 1s;
-    hearing.registry.set_policy(
-        hearing.now, {.protocols = {},
-                      .listen_ports = {},
-                      .overrides = {{"shop", {.said = {.hsts = false}, .unsaid = {"paths"}}}}});
+    hearing.registry.configure(hearing.now, [&](RoutingSettings& settings) {
+        settings.policy = {.protocols = {},
+                           .listen_ports = {},
+                           .overrides = {{"shop", {.said = {.hsts = false}, .unsaid = {"paths"}}}}};
+    });
     hearing.settle();
     const Options& options = *hearing.registry.table().routes.front().application.options;
     EXPECT_EQ(options, (Options{.compression = false, .hsts = false}));
-    EXPECT_TRUE(hearing.registry.statuses().front().in_rotation);
+    EXPECT_TRUE(hearing.registry.plan().upstreams.front().in_rotation);
 }
 
 TEST(Registry, refuses_what_the_proxy_lacks_in_its_words) {

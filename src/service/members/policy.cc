@@ -166,6 +166,11 @@ std::optional<std::string> hidden_visitor_refusal(const std::vector<Endpoint>& e
 
 }  // namespace
 
+std::string page_in_maintenance(const Options& options, const RoutingPolicy& policy) {
+    if (!options.maintenance_page.empty()) return options.maintenance_page;
+    return policy.maintenance_page.empty() ? options.error_page : policy.maintenance_page;
+}
+
 bool can_hold_requests(const Application& application) {
     const Options& options = *application.options;
     // The proxy serves folders and redirects itself, so there is no process to wait for.

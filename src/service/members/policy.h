@@ -74,6 +74,9 @@ struct RoutingPolicy {
 [[nodiscard]] std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,
                                                       const Application& application);
 
+/// Returns the page that a site shows while it is in maintenance. It may be empty.
+[[nodiscard]] std::string page_in_maintenance(const Options& options, const RoutingPolicy& policy);
+
 /// Whether a proxy that holds_requests can do so for this application.
 [[nodiscard]] bool can_hold_requests(const Application& application);
 

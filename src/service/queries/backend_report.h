@@ -37,7 +37,7 @@ struct BackendReport {
         Problem problem{};
     };
 
-    std::vector<std::string> replaced{};  ///< See Registry::replaced_guards().
+    std::vector<std::string> replaced{};  ///< See replaced_guards() in routing/facts.h.
     std::vector<Refusal> refusals{};      ///< Their `member_name` is not sent.
     std::vector<Fault> faults{};
     Delivery delivery{};

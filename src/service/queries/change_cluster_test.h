@@ -15,6 +15,7 @@
 #include "base/random.h"
 #include "service/queries/records_sync.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 
 namespace scrimp::service {
 
@@ -63,7 +64,10 @@ class ChangeCluster {
             ChangeRecorder(host.name, std::to_string(++runs_), memory.file_values));
         Registry* const registry = host.process->registry.get();
         if (registry != nullptr) {
-            registry->expect_changes();
+            registry->update(now_, [](RoutingFacts& facts) {
+                facts.settings.fetches_changes = true;
+                return false;
+            });
             registry->handle_clock(now_, clock_of(host));
             if (has_state) registry->restore(now_, {}, memory);
         }
@@ -75,7 +79,9 @@ class ChangeCluster {
     static void stop(Host& host) {
         const std::shared_ptr<Process> process = std::exchange(host.process, nullptr);
         if (!process) return;
-        RoutingMemory memory = process->registry ? process->registry->memory() : RoutingMemory();
+        RoutingMemory memory = process->registry ? routing_memory(process->registry->facts(),
+                                                                  process->registry->table())
+                                                 : RoutingMemory();
         memory.records.changes = process->changes().records().changes;
         memory.file_values = process->recorder.values();
         host.disk = render_snapshot({}, memory);
@@ -161,7 +167,7 @@ class ChangeCluster {
         Process& process = *host.process;
         if (process.registry) {
             process.registry->handle_deadline(now_);
-            process.sync.handle_revision(now_, process.registry->records_revision());
+            process.sync.handle_revision(now_, process.registry->facts().ledger.revision());
         }
         if (process.announced_hash != process.changes().changes_hash()) load_files(host);
         process.sync.handle_deadline(now_);

@@ -17,7 +17,8 @@ void DeliveryResponder::handle_table() {
     for (const Route& route : registry_.table().routes) {
         for (const Upstream& upstream : route.upstreams) ++upstreams_[upstream.member_name];
     }
-    std::erase_if(questions_, [this](const auto& each) { return !registry_.knows(each.first); });
+    std::erase_if(questions_,
+                  [this](const auto& each) { return !registry_.members().knows(each.first); });
     for (auto& [member, question] : questions_) {
         const auto with = revision_with(member, question.digest);
         // An application that was held back gets traffic without another announcement.

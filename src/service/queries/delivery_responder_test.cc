@@ -77,9 +77,10 @@ class BalancersAndBackends : public testing::Test {
         auto& [registry, tables, responder, loading] = *balancer.daemon;
         for (const auto& [member, backend] : backends) {
             if (!random.chance(0.1)) continue;
-            registry.handle_event(
-                now, event(member, backend.metadata,
-                           registry.knows(member) ? swim::Change::Updated : swim::Change::Joined));
+            registry.handle_event(now,
+                                  event(member, backend.metadata,
+                                        registry.members().knows(member) ? swim::Change::Updated
+                                                                         : swim::Change::Joined));
         }
         registry.handle_deadline(now);
         responder.handle_table();
@@ -103,7 +104,7 @@ class BalancersAndBackends : public testing::Test {
     void call(const std::string& member, const AskDelivery& ask) {
         Daemon& daemon = *balancers[ask.balancer].daemon;
         Json body;
-        if (daemon.registry.knows(member) && !random.chance(loss)) {
+        if (daemon.registry.members().knows(member) && !random.chance(loss)) {
             body = struct_json(BackendReport{
                 .delivery = daemon.responder.answer(member, ask.digest, ask.wants_retry)});
         }

@@ -6,7 +6,10 @@
 #include "base/strings.h"
 #include "problems/proxy_kinds.h"
 #include "problems/site_kinds.h"
+#include "service/routing/option_intake.h"
+#include "service/routing/peer_records.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/site_records.h"
 #include "text/json_fields.h"
 
@@ -133,7 +136,11 @@ void RecordsSync::add_hosts(std::span<const SiteKey> sites) {
 
 void RecordsSync::add_changes(Instant now, std::span<const OptionChange> changes,
                               Registry* registry) {
-    if (registry != nullptr) return registry->handle_own_changes(now, changes);
+    if (registry != nullptr) {
+        registry->update(now,
+                         [&](RoutingFacts& facts) { return facts.ledger.sites.merge(changes); });
+        return;
+    }
     backend_changes_.merge(changes);
 }
 
@@ -154,7 +161,8 @@ void RecordsSync::take_changes(Instant now, const FetchRecords& fetch, const Jso
                                Registry* registry) {
     const std::string& member = fetch.member;
     const auto source = sources_.find(member);
-    const bool is_known = registry == nullptr ? body.contains("changes") : registry->knows(member);
+    const bool is_known =
+        registry == nullptr ? body.contains("changes") : registry->members().knows(member);
     const bool is_current =
         is_known && source != sources_.end() && fetch.number > source->second.outdated_up_to;
     // A member that has lost its disk since the announcement may regain the same digest unnoticed.
@@ -257,20 +265,19 @@ std::set<std::string> RecordsSync::merge(Instant now, std::int64_t unix_now,
                                          Registry* registry) {
     std::set<std::string> refused;
     if (registry != nullptr) {
+        PeerRecords records{read_site_records(body), read_holders(body), read_failovers(body)};
         for (const Application& site :
-             registry->handle_records(now, member, read_site_records(body))) {
+             merge_peer_records(*registry, now, member, std::move(records))) {
             if (refused.size() + 2 > refused_subjects_max / 2) break;
             refused.insert({site.name.folded(), site.domains.front().text()});
         }
         if (auto report = read_struct<GuardsReport>(body))
             peer_guards_[member] = std::move(report->guards);
-        registry->handle_holders(now, member, read_holders(body));
-        registry->handle_failovers(now, member, read_failovers(body));
     }
     std::vector<Decision> decisions = read_decisions(body);
     std::erase_if(decisions, [&](const Decision& each) {
         if (!is_maintenance(each)) return false;
-        if (registry != nullptr && registry->may_take_out(member, each.target)) return false;
+        if (registry != nullptr && may_take_out(*registry, member, each.target)) return false;
         if (refused.size() < refused_subjects_max) refused.insert(lower(each.target.member_name));
         return true;
     });
@@ -296,7 +303,7 @@ Json RecordsSync::request() const {
 }
 
 const SiteMemory& RecordsSync::changes(const Registry* registry) const {
-    return registry == nullptr ? backend_changes_ : registry->changes();
+    return registry == nullptr ? backend_changes_ : registry->facts().ledger.sites;
 }
 
 Json RecordsSync::records_for(const std::string& member, const Registry* registry,
@@ -304,13 +311,14 @@ Json RecordsSync::records_for(const std::string& member, const Registry* registr
     Json body = Json::object();
     std::vector<Decision> decisions = decisions_.all();
     if (registry != nullptr && balancers_.answers(member)) {
-        RoutingMemory memory = registry->memory();
+        RoutingMemory memory = routing_memory(registry->facts(), registry->table());
         write_site_records(body, memory.records);
         // Peers learn the guards from the rules of the sites.
         for (FailoverRecord& each : memory.failovers) each.guards.clear();
         write_failovers(body, memory.failovers);
-        write_holders(body, registry->holders());
-        body = struct_json(GuardsReport{balancer_guards(registry->policy())}, std::move(body));
+        write_holders(body, registry->facts().ledger.ties.holders());
+        body = struct_json(GuardsReport{balancer_guards(registry->facts().settings.policy)},
+                           std::move(body));
     } else {
         std::erase_if(decisions, is_maintenance);
         write_requested_changes(body, member, registry, request);
@@ -326,8 +334,9 @@ void RecordsSync::write_requested_changes(Json& body, const std::string& member,
                                           const Registry* registry, const Json& request) const {
     std::optional<std::vector<OptionChange>> changes;
     if (registry != nullptr) {
-        changes = registry->changes_for(
-            member, read_struct<RequestedHosts>(request).value_or(RequestedHosts()).hosts);
+        changes =
+            changes_for(registry->facts(), member,
+                        read_struct<RequestedHosts>(request).value_or(RequestedHosts()).hosts);
     } else if (balancers_.answers(member)) {
         changes = backend_changes_.records().changes;
     }

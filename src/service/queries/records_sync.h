@@ -89,7 +89,7 @@ class RecordsSync {
     void add_changes(Instant now, std::span<const OptionChange> changes, Registry* registry);
     /// Fetches from each other balancer once, and returns the numbers of the fetches.
     std::set<std::uint64_t> fetch_from_balancers();
-    /// Takes Registry::records_revision().
+    /// Takes SiteLedger::revision().
     void handle_revision(Instant now, std::uint64_t revision);
     /// Takes a decision of this node's operator.
     void decide(Instant now, std::int64_t unix_now, const Decision& decision);

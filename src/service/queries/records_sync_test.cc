@@ -89,7 +89,7 @@ class TwoBalancers : public testing::Test {
     }
     void run(std::size_t i) {
         at(i).registry.handle_deadline(now);
-        at(i).sync.handle_revision(now, at(i).registry.records_revision());
+        at(i).sync.handle_revision(now, at(i).registry.facts().ledger.revision());
         at(i).sync.handle_deadline(now);
         const auto send_news = [&](const SendNews& news) {
             if (news.member != hosts.at(1 - i).name || random.chance(loss)) return;

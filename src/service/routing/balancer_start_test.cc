@@ -127,7 +127,7 @@ TEST(LostGuards, close_a_weaker_site_unless_set_has_changed_it_since) {
         {"192.168.0.0/16", start_time - 1, true},
         {"192.168.0.0/16", start_time, false}};
     for (const auto& [network, set_at, is_closed] : rows) {
-        RoutingTable table = table_allowing(network);
+        const RoutingTable table = table_allowing(network);
         SiteMemory changes;
         if (set_at != 0) {
             changes.merge(std::vector<OptionChange>{{.application = vault_allowing(network),
@@ -136,8 +136,8 @@ TEST(LostGuards, close_a_weaker_site_unless_set_has_changed_it_since) {
                                                      .writer = "w",
                                                      .version = 1}});
         }
-        EXPECT_EQ(close_weakened(table, served, start_time, changes).size(), is_closed ? 1U : 0U);
-        EXPECT_EQ(refuses_everybody(*table.routes[0].application.options), is_closed);
+        EXPECT_EQ(find_weakened(table, served, start_time, changes).contains(table.routes.data()),
+                  is_closed);
     }
 }
 

@@ -16,7 +16,9 @@
 #include "base/random.h"
 #include "service/application/option_rows.h"
 #include "service/application/single_option.h"
+#include "service/routing/peer_records.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/site_records.h"
 #include "service/sites/snapshot.h"
 #include "service/table/places.h"
@@ -295,8 +297,9 @@ class Cluster {
     /// Backends relay the changes of options, so a balancer has them before its first table.
     void pass_changes_on(std::size_t from) {
         if (!balancers_[from].registry) return;
-        balancers_[1 - from].registry->handle_own_changes(
-            now_, balancers_[from].registry->memory().records.changes);
+        const SiteRecords records = balancers_[from].registry->facts().ledger.sites.records();
+        balancers_[1 - from].registry->update(
+            now_, [&](RoutingFacts& facts) { return facts.ledger.sites.merge(records.changes); });
     }
 
     /// The balancers exchange their records, as text.
@@ -306,9 +309,9 @@ class Cluster {
             if (registries().size() < 2) continue;
             pass_changes_on(from % 2);
             Json text = Json::object();
-            write_site_records(text, balancers_[from % 2].registry->memory().records);
-            (void)balancers_[1 - from % 2].registry->handle_records(now_, "peer",
-                                                                    read_site_records(text));
+            write_site_records(text, balancers_[from % 2].registry->facts().ledger.sites.records());
+            merge_peer_records(*balancers_[1 - from % 2].registry, now_, "peer",
+                               {.sites = read_site_records(text)});
         }
         pass(2s);
     }
@@ -360,8 +363,10 @@ class Cluster {
         }
         for (const Balancer& each : balancers_) {
             if (!each.registry) continue;
-            change.replaces.merge(each.registry->changes().at(change.option()).versions());
-            each.registry->handle_own_changes(now_, {&change, 1});
+            change.replaces.merge(
+                each.registry->facts().ledger.sites.at(change.option()).versions());
+            each.registry->update(
+                now_, [&](RoutingFacts& facts) { return facts.ledger.sites.merge({&change, 1}); });
         }
     }
 
@@ -509,9 +514,11 @@ class Cluster {
         for (std::size_t at = 0; at < hosts; ++at) {
             if (hosts_[at].lives) members.push_back(member_of(at));
         }
-        balancer.registry->note_waiting(members);
-        balancer.snapshot =
-            stamped(render_snapshot(members, balancer.registry->memory()), {unix_now()});
+        note_waiting(balancer.registry->facts(), balancer.registry->table(), members);
+        balancer.snapshot = stamped(
+            render_snapshot(members,
+                            routing_memory(balancer.registry->facts(), balancer.registry->table())),
+            {unix_now()});
         balancer.registry.reset();
     }
 

@@ -9,7 +9,10 @@ namespace {
 
 class ReplacedContainer : public testing::Test {
   protected:
-    void SetUp() override { registry_.set_policy(now_, {.holds_requests = true}); }
+    void SetUp() override {
+        registry_.configure(
+            now_, [&](RoutingSettings& settings) { settings.policy = {.holds_requests = true}; });
+    }
 
     /// Announces the container, and describes the resulting route.
     std::string route_after(std::uint16_t port, const Condition& condition) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/table/places.h"
@@ -39,44 +40,49 @@ std::vector<std::string> dissenters(std::span<const UpstreamStatus> statuses,
     return machines;
 }
 
+void add_overruled(const SitePlan& site, const UpstreamStatus& own,
+                   std::vector<OverruledOption>& found) {
+    const Application& routed = *own.routed;
+    std::vector<std::string_view> keys = differing_keys(*own.application, routed);
+    // Allow lists that have nothing in common become a ban of every address.
+    const bool is_closed = site.guard_reason == GuardReason::NoCommonClient &&
+                           !dissenters(site.upstreams, own, option_key::allow).empty();
+    const bool is_lost = site.guard_reason == GuardReason::RecordLost;
+    if (is_closed) {
+        std::erase(keys, option_key::deny);
+        if (std::ranges::count(keys, option_key::allow) == 0) keys.push_back(option_key::allow);
+    }
+    for (const std::string_view key : keys) {
+        const bool is_list = key == option_key::allow || key == option_key::deny;
+        found.push_back({std::string(without_slash(paths_of(routed).front())), std::string(key),
+                         dissenters(site.upstreams, own, key), "",
+                         (is_list && (is_closed || is_lost)) ||
+                             falls_short(key, *routed.options, *own.application->options, false),
+                         is_list && is_lost});
+    }
+}
+
 }  // namespace
 
-std::vector<OverruledOption> overruled_options(std::span<const UpstreamStatus> statuses,
-                                               const std::string& member, const Domain& domain,
-                                               std::int64_t port,
-                                               std::span<const SupersededOption> superseded,
-                                               bool has_weakened_sites) {
+std::vector<OverruledOption> overruled_options(const RoutingPlan& plan, const std::string& member,
+                                               const Domain& domain, std::int64_t port) {
     std::vector<OverruledOption> found;
-    for (const auto& [option, origin, is_weaker] : superseded) {
-        const SiteKey& site = option.site;
-        if (site.listen_port() == port && (site.domain.empty() || site.domain == domain.text())) {
-            found.push_back({site.path, option.key, {}, origin, is_weaker});
+    if (const auto superseded = plan.superseded.find(member); superseded != plan.superseded.end()) {
+        for (const auto& [option, origin, is_weaker] : superseded->second) {
+            const SiteKey& site = option.site;
+            if (site.listen_port() == port && (site.domain.empty() || site.domain == domain.text()))
+                found.push_back({site.path, option.key, {}, origin, is_weaker});
         }
     }
-    for (const UpstreamStatus& own : statuses) {
-        const Application* const routed = own.routed;
-        if (own.member_name != member || routed == nullptr || routed->listen_port != port) continue;
-        if (!std::ranges::binary_search(routed->domains, domain) ||
-            !serving_path_length(*own.application, *routed))
+    const std::string shown_name = printable(member);
+    for (const SitePlan& site : plan.sites) {
+        const Application& routed = site.application();
+        if (routed.listen_port != port || !std::ranges::binary_search(routed.domains, domain))
             continue;
-        std::vector<std::string_view> keys = differing_keys(*own.application, *routed);
-        // Allow lists that have nothing in common become a ban of every address.
-        const bool is_closed = refuses_everybody(*routed->options) &&
-                               !dissenters(statuses, own, option_key::allow).empty();
-        const bool is_lost =
-            !is_closed && has_weakened_sites && refuses_everybody(*routed->options);
-        if (is_closed) {
-            std::erase(keys, option_key::deny);
-            if (std::ranges::count(keys, option_key::allow) == 0) keys.push_back(option_key::allow);
-        }
-        for (const std::string_view key : keys) {
-            const bool is_list = key == option_key::allow || key == option_key::deny;
-            found.push_back(
-                {std::string(without_slash(paths_of(*routed).front())), std::string(key),
-                 dissenters(statuses, own, key), "",
-                 (is_list && (is_closed || is_lost)) ||
-                     falls_short(key, *routed->options, *own.application->options, false),
-                 is_list && is_lost});
+        for (const UpstreamStatus& own : site.upstreams) {
+            if (own.member_name == shown_name && own.routed != nullptr &&
+                serving_path_length(*own.application, routed))
+                add_overruled(site, own, found);
         }
     }
     return found;

@@ -1,13 +1,11 @@
-// Finds the options of a backend that a balancer does not route as they are announced.
+// Names the source of each option that a plan does not take from a backend's own announcement.
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
-#include "service/sites/changed_applications.h"
-#include "service/upstreams/upstream_history.h"
+#include "service/routing/plan.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::service {
@@ -24,11 +22,12 @@ struct OverruledOption {
     friend bool operator==(const OverruledOption&, const OverruledOption&) = default;
 };
 
-/// Of the member's routes on this domain and listen port. `statuses`: Registry::statuses().
-[[nodiscard]] std::vector<OverruledOption> overruled_options(
-    std::span<const UpstreamStatus> statuses, const std::string& member, const Domain& domain,
-    std::int64_t port, std::span<const SupersededOption> superseded = {},
-    bool has_weakened_sites = false);
+/// Returns the options of the member's routes on this domain and listen port. `member` is
+/// unescaped.
+[[nodiscard]] std::vector<OverruledOption> overruled_options(const RoutingPlan& plan,
+                                                             const std::string& member,
+                                                             const Domain& domain,
+                                                             std::int64_t port);
 
 void visit_fields(StructFields& json, OverruledOption& option);
 

@@ -21,14 +21,14 @@ TEST(Overruled, names_the_option_and_the_machines_that_announce_another_value) {
     announce("b1", {});
     announce("b2", {.allow = {parse_network("10.0.0.0/8").value()}});
     announce("b3", {});
-    const std::vector<UpstreamStatus> statuses = cluster.registry.statuses();
-    EXPECT_EQ(overruled_options(statuses, "b1", domain, 443),
+    const RoutingPlan& plan = cluster.registry.plan();
+    EXPECT_EQ(overruled_options(plan, "b1", domain, 443),
               (std::vector<OverruledOption>{{"", "allow", {"b2"}}}));
-    EXPECT_TRUE(overruled_options(statuses, "b2", domain, 443).empty());
-    EXPECT_TRUE(overruled_options(statuses, "b1", domain, 8443).empty());
+    EXPECT_TRUE(overruled_options(plan, "b2", domain, 443).empty());
+    EXPECT_TRUE(overruled_options(plan, "b1", domain, 8443).empty());
 
     announce("b4", {.allow = {parse_network("192.168.0.0/16").value()}});
-    EXPECT_EQ(overruled_options(cluster.registry.statuses(), "b1", domain, 443),
+    EXPECT_EQ(overruled_options(cluster.registry.plan(), "b1", domain, 443),
               (std::vector<OverruledOption>{{"", "allow", {"b2", "b4"}, "", true}}));
 }
 

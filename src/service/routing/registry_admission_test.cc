@@ -15,7 +15,9 @@ Bytes announcing(const char* permit, int applications = 2) {
 
 TEST(RegistryOfTheAdmitted, refuses_in_one_line_who_may_announce_nothing) {
     Hearing hearing;
-    hearing.registry.set_admission(hearing.now, {.rules = {{.nodes = {"good-*"}}}});
+    hearing.registry.configure(hearing.now, [&](RoutingSettings& settings) {
+        settings.admission = {.rules = {{.nodes = {"good-*"}}}};
+    });
     hearing.tell(Change::Joined, "bad-1", announcing(""));
     hearing.tell(Change::Joined, "lb2", encode_metadata(Role::LoadBalancer, {})->bytes);
     EXPECT_EQ(hearing.routes(), 0u);
@@ -23,17 +25,19 @@ TEST(RegistryOfTheAdmitted, refuses_in_one_line_who_may_announce_nothing) {
     hearing.tell(Change::Joined, "good-1", announcing(""));
     EXPECT_EQ(hearing.routes(), 2u);
     hearing.now += 1s;
-    hearing.registry.set_admission(hearing.now, {});
+    hearing.registry.configure(hearing.now,
+                               [&](RoutingSettings& settings) { settings.admission = {}; });
     hearing.settle();
-    EXPECT_TRUE(hearing.registry.refusals().empty());
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
     EXPECT_EQ(hearing.registry.table().routes[0].upstreams.size(), 2u);
 }
 
 TEST(RegistryOfTheAdmitted, refuses_only_the_applications_that_are_beyond) {
     Hearing hearing;
     const Application first = make_applications("a", 1).front();
-    hearing.registry.set_admission(
-        hearing.now, {.rules = {{.scope = {.domains = {first.domains.front().text()}}}}});
+    hearing.registry.configure(hearing.now, [&](RoutingSettings& settings) {
+        settings.admission = {.rules = {{.scope = {.domains = {first.domains.front().text()}}}}};
+    });
     hearing.tell(Change::Joined, "b1", announcing(""));
     EXPECT_EQ(hearing.routes(), 1u);
     EXPECT_TRUE(hearing.routes_to(first.name.text()));
@@ -56,19 +60,20 @@ TEST(RegistryOfTheAdmitted, refuses_who_announces_an_address_of_our_machine_and_
     answer(false);
     EXPECT_EQ(hearing.routes(), 0u);
     ASSERT_EQ(hearing.refusals().size(), 1u);
-    EXPECT_TRUE(hearing.registry.refusals().front().reason.starts_with(
+    EXPECT_TRUE(hearing.registry.plan().refusals.front().reason.starts_with(
         "address: 10.0.0.1 belongs to this balancer"));
     answer(true);
     EXPECT_EQ(hearing.routes(), 2u);
-    EXPECT_TRUE(hearing.registry.refusals().empty());
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
 }
 
 TEST(RegistryOfTheAdmitted, drops_who_holds_a_permit_when_it_ends) {
     const PermitKey secret{1};
     const std::string permit = *sign_permit({.node = "b*", .expires = start + 30}, secret);
     Hearing hearing;
-    hearing.registry.set_admission(
-        hearing.now, {.permit_keys = {public_key_of(secret)}, .require_permit = true});
+    hearing.registry.configure(hearing.now, [&](RoutingSettings& settings) {
+        settings.admission = {.permit_keys = {public_key_of(secret)}, .require_permit = true};
+    });
     hearing.registry.handle_clock(hearing.now, start);
     hearing.tell(Change::Joined, "b1", announcing(permit.c_str()));
     hearing.tell(Change::Joined, "b2", announcing(""));

@@ -4,7 +4,9 @@
 
 #include "service/application/metadata.h"
 #include "service/routing/closed_places_test.h"
+#include "service/routing/peer_records.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/table/login_services.h"
 
 namespace scrimp::service {
@@ -110,12 +112,10 @@ TEST_F(ClosedPlaces, an_authentication_service_may_guard_its_own_site) {
 }
 
 TEST_F(ClosedPlaces, a_shared_table_never_changes) {
-    const RoutingTable* const unshared = &registry->table();
     hear(Change::Joined, "b1", {shop});
-    const auto served = registry->shared_table();
-    EXPECT_EQ(served.get(), unshared);
+    const auto served = registry->plan().table;
     hear(Change::Failed, "b1", {shop});
-    const auto closed = registry->shared_table();
+    const auto closed = registry->plan().table;
     EXPECT_TRUE(registry->release(now, "shop"));
     EXPECT_EQ(served->routes.size(), 1U);
     EXPECT_EQ(closed->closed.size(), 1U);
@@ -177,18 +177,20 @@ TEST_F(ClosedPlaces, force_leave_opens_a_site_without_a_guard_and_no_other) {
     hear(Change::Joined, "b1", {api, admin});
     hear_raw(Change::Left, "b1", {});
     EXPECT_EQ(who("/api"), "");
-    EXPECT_EQ(registry->vacant_sites().size(), 2U);
-    registry->set_forgotten(now, {{"b1", 1'000'000 + now.time_since_epoch() / 1s}});
+    EXPECT_EQ(registry->plan().vacant.size(), 2U);
+    registry->handle_forgotten(now, {{"b1", 1'000'000 + now.time_since_epoch() / 1s}});
     pass(1s);
     EXPECT_EQ(who("/api"), "shop");
     EXPECT_EQ(who("/admin"), "");
 }
 
 TEST_F(ClosedPlaces, a_site_stays_in_maintenance_with_its_page_while_its_machine_reboots) {
-    registry->set_policy(now, {.maintenance_page = "back soon"});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {.maintenance_page = "back soon"};
+    });
     hear(Change::Joined, "b1", {admin}, in(Availability::Maintenance));
     hear_raw(Change::Left, "b1", {});
-    EXPECT_TRUE(registry->vacant_sites().at(0).maintenance);
+    EXPECT_TRUE(registry->plan().vacant.at(0).maintenance);
     EXPECT_EQ(registry->table().closed.at(0).options->error_page, "back soon");
 }
 
@@ -199,12 +201,14 @@ TEST_F(ClosedPlaces, a_backend_with_an_unreadable_file_withdraws_nothing) {
              encode_metadata(Role::Backend, {make(shop)}, {.is_partial = true})->bytes);
     EXPECT_EQ(who("/"), "shop");
     EXPECT_EQ(who("/admin"), "");
-    EXPECT_EQ(registry->refusals().at(0).reason, partial_reason);
+    EXPECT_EQ(registry->plan().refusals.at(0).reason, partial_reason);
 }
 
 TEST_F(ClosedPlaces, a_rule_by_name_stays_with_its_domain_until_it_is_released) {
     const OptionsOverride office{.said = {.allow = {*parse_network("10.0.0.0/8")}}};
-    registry->set_policy(now, {.overrides = {{"shop", office}, {"shpo", office}}});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {.overrides = {{"shop", office}, {"shpo", office}}};
+    });
     const auto is_guarded = [this] {
         return !answering(registry->table(), "shop.example", "/")->options->allow.empty();
     };
@@ -212,59 +216,62 @@ TEST_F(ClosedPlaces, a_rule_by_name_stays_with_its_domain_until_it_is_released) 
     hear(Change::Updated, "b1", std::vector<Spec>{});
     hear(Change::Updated, "b1", {{.name = "store"}});
     EXPECT_TRUE(is_guarded());
-    EXPECT_TRUE(registry->vacant_sites().empty());
-    EXPECT_EQ(registry->unused_rules(), std::vector<std::string>{"shpo"});
+    EXPECT_TRUE(registry->plan().vacant.empty());
+    EXPECT_EQ(registry->plan().unused_rules, std::vector<std::string>{"shpo"});
     EXPECT_TRUE(registry->release(now, "shop.example"));
     EXPECT_FALSE(is_guarded());
 }
 
 TEST_F(ClosedPlaces, a_rule_for_a_domain_leaves_the_other_domains_of_its_application_alone) {
-    registry->set_policy(
-        now,
-        {.overrides = {{"admin.example", {.said = {.allow = {*parse_network("10.0.0.0/8")}}}}}});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {
+            .overrides = {{"admin.example", {.said = {.allow = {*parse_network("10.0.0.0/8")}}}}}};
+    });
     Application both = make(whole_shop);
     both.domains = {*Domain::parse("admin.example"), *Domain::parse("shop.example")};
     hear_raw(Change::Joined, "b1", encode_metadata(Role::Backend, {both})->bytes);
     EXPECT_FALSE(answering(registry->table(), "admin.example", "/")->options->allow.empty());
     EXPECT_TRUE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
     hear_raw(Change::Failed, "b1", {});
-    EXPECT_EQ(registry->vacant_sites().size(), 2U);
+    EXPECT_EQ(registry->plan().vacant.size(), 2U);
 }
 
 TEST_F(ClosedPlaces, a_relayed_release_counts_only_from_a_node_that_is_admitted_for_the_domain) {
     hear(Change::Joined, "b2", {shop});
     hear(Change::Joined, "b1", {admin});
     hear_raw(Change::Failed, "b1", {});
-    SiteRecords released = registry->memory().records;
+    SiteRecords released = routing_memory(registry->facts(), registry->table()).records;
     released.sites.at(0).has_ended = released.rules.at(0).is_withdrawn = true;
     released.sites.at(0).version += 1;
     released.rules.at(0).version += 1;
-    registry->set_admission(
-        now, {.rules = {{.nodes = {"b2", "b8"}}, {.scope = {.domains = {"other.example"}}}}});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.admission = {
+            .rules = {{.nodes = {"b2", "b8"}}, {.scope = {.domains = {"other.example"}}}}};
+    });
     for (const char* const peer : {"b8", "b9"}) {
         hear_raw(Change::Joined, peer, encode_metadata(Role::LoadBalancer, {})->bytes);
     }
-    EXPECT_EQ(registry->handle_records(now, "b9", released).size(), 2U);
-    EXPECT_FALSE(registry->may_take_out("b9", {"b2"}));
+    EXPECT_EQ(merge_peer_records(*registry, now, "b9", {.sites = released}).size(), 2U);
+    EXPECT_FALSE(may_take_out(*registry, "b9", {"b2"}));
     pass(1s);
     EXPECT_EQ(who("/admin"), "");
-    EXPECT_TRUE(registry->handle_records(now, "b8", released).empty());
-    EXPECT_TRUE(registry->may_take_out("b8", {"b2"}));
+    EXPECT_TRUE(merge_peer_records(*registry, now, "b8", {.sites = released}).empty());
+    EXPECT_TRUE(may_take_out(*registry, "b8", {"b2"}));
     pass(1s);
     EXPECT_EQ(who("/admin"), "shop");
 }
 
 TEST_F(ClosedPlaces, a_balancer_that_was_away_does_not_undo_a_quick_withdrawal) {
     hear(Change::Joined, "b1", {{.name = "shop", .guarded = true}});
-    const RoutingMemory before = registry->memory();
+    const RoutingMemory before = routing_memory(registry->facts(), registry->table());
     hear(Change::Updated, "b1", {whole_shop});
-    const SiteRecords of_peer = registry->memory().records;
+    const SiteRecords of_peer = routing_memory(registry->facts(), registry->table()).records;
     registry = std::make_unique<Registry>();
     pass(10s);
     registry->restore(now, {}, before);
     hear(Change::Joined, "b2", {whole_shop});
     hear_raw(Change::Joined, "b9", encode_metadata(Role::LoadBalancer, {})->bytes);
-    registry->handle_records(now, "b9", of_peer);
+    merge_peer_records(*registry, now, "b9", {.sites = of_peer});
     pass(1s);
     EXPECT_TRUE(answering(registry->table(), "shop.example", "/")->options->allow.empty());
 }
@@ -312,10 +319,12 @@ TEST_F(ClosedPlaces, the_operator_releases_a_place_of_a_backend_that_has_gone) {
 }
 
 TEST_F(ClosedPlaces, what_this_balancer_cannot_serve_is_closed) {
-    registry->set_policy(now, {.lacks = [](const Application& each) -> std::optional<std::string> {
-                             if (each.options->allow.empty()) return std::nullopt;
-                             return "allow: cannot be done";
-                         }});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {.lacks = [](const Application& each) -> std::optional<std::string> {
+            if (each.options->allow.empty()) return std::nullopt;
+            return "allow: cannot be done";
+        }};
+    });
     hear(Change::Joined, "b1", {shop, admin});
     EXPECT_EQ(who("/admin"), "");
     EXPECT_EQ(who("/"), "shop");
@@ -367,7 +376,9 @@ TEST_F(ClosedPlaces, a_refused_rival_does_not_open_a_guarded_path) {
 }
 
 TEST_F(ClosedPlaces, who_may_not_announce_a_place_closes_none) {
-    registry->set_admission(now, {.rules = {{.nodes = {"b2"}}}});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.admission = {.rules = {{.nodes = {"b2"}}}};
+    });
     hear(Change::Joined, "b2", {shop});
     hear(Change::Joined, "b1", {admin, api});
     EXPECT_EQ(who("/admin"), "shop");
@@ -377,7 +388,9 @@ TEST_F(ClosedPlaces, who_may_not_announce_a_place_closes_none) {
 TEST_F(ClosedPlaces, one_that_ends_to_be_admitted_leaves_its_guard_closed) {
     hear(Change::Joined, "b2", {shop});
     hear(Change::Joined, "b1", {admin, api});
-    registry->set_admission(now, {.rules = {{.nodes = {"b2"}}}});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.admission = {.rules = {{.nodes = {"b2"}}}};
+    });
     pass(1s);
     EXPECT_EQ(who("/admin"), "");
     EXPECT_EQ(who("/api"), "shop");
@@ -397,7 +410,7 @@ TEST_F(ClosedPlaces, a_restart_of_the_balancer_opens_nothing) {
     hear(Change::Joined, "b1", {admin});
     hear_raw(Change::Failed, "b1", {});
     pass(10h);
-    const RoutingMemory closed = registry->memory();
+    const RoutingMemory closed = routing_memory(registry->facts(), registry->table());
     registry = std::make_unique<Registry>();
     registry->handle_clock(now, 1'000'000 + now.time_since_epoch() / 1s);
     registry->restore(now, {}, closed);
@@ -420,20 +433,20 @@ TEST_F(ClosedPlaces, a_guard_stays_when_the_host_that_announces_it_goes) {
         hear(Change::Joined, "b1", {admin});
         hear(Change::Joined, "b2", {open});
         EXPECT_TRUE(is_guarded());
-        ASSERT_EQ(registry->refusals().size(), 1U);
-        EXPECT_EQ(registry->refusals()[0].member_name, "b2");
-        EXPECT_NE(registry->refusals()[0].reason.find("allow: b1 announces a different value"),
+        ASSERT_EQ(registry->plan().refusals.size(), 1U);
+        EXPECT_EQ(registry->plan().refusals[0].member_name, "b2");
+        EXPECT_NE(registry->plan().refusals[0].reason.find("allow: b1 announces a different value"),
                   std::string::npos);
         hear_raw(gone, "b1", {});
         EXPECT_TRUE(is_guarded());
-        ASSERT_EQ(registry->refusals().size(), 1U);
-        EXPECT_NE(registry->refusals()[0].reason.find("scrimplb release shop.example/admin"),
+        ASSERT_EQ(registry->plan().refusals.size(), 1U);
+        EXPECT_NE(registry->plan().refusals[0].reason.find("scrimplb release shop.example/admin"),
                   std::string::npos);
         pass(100h);
         EXPECT_TRUE(is_guarded());
         hear(Change::Joined, "b1", {open});
         EXPECT_FALSE(is_guarded()) << "all agree";
-        EXPECT_TRUE(registry->refusals().empty());
+        EXPECT_TRUE(registry->plan().refusals.empty());
         hear(Change::Updated, "b1", {admin});
         hear_raw(gone, "b1", {});
         EXPECT_TRUE(is_guarded());
@@ -530,10 +543,12 @@ TEST_F(ClosedPlaces, a_guard_also_applies_to_backends_with_another_port) {
 }
 
 TEST_F(ClosedPlaces, a_guard_that_this_balancer_cannot_do_closes_what_others_leave_open) {
-    registry->set_policy(now, {.lacks = [](const Application& each) -> std::optional<std::string> {
-                             if (each.options->allow.empty()) return std::nullopt;
-                             return "allow: cannot be done";
-                         }});
+    registry->configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {.lacks = [](const Application& each) -> std::optional<std::string> {
+            if (each.options->allow.empty()) return std::nullopt;
+            return "allow: cannot be done";
+        }};
+    });
     Spec open = admin;
     open.guarded = false;
     hear(Change::Joined, "b1", {shop, admin});

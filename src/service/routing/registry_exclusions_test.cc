@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "service/routing/probe_results.h"
 #include "service/routing/registry_fixture_test.h"
 
 namespace scrimp::service {
@@ -12,7 +13,8 @@ class MaintenanceListTest : public testing::Test {
         hearing.tell(Change::Joined, name, encode_metadata(Role::Backend, both)->bytes);
     }
     void say() {
-        hearing.registry.set_maintenance(hearing.now, said);
+        hearing.registry.configure(hearing.now,
+                                   [&](RoutingSettings& settings) { settings.maintenance = said; });
         EXPECT_EQ(hearing.registry.settled_revision(), std::nullopt) << "the table is due anew";
         pass(1s);
         EXPECT_EQ(hearing.registry.settled_revision(), hearing.registry.table().revision);
@@ -35,8 +37,8 @@ class MaintenanceListTest : public testing::Test {
         return texts;
     }
     [[nodiscard]] UpstreamStatus status(const std::string& member) const {
-        for (UpstreamStatus& each : hearing.registry.statuses()) {
-            if (each.member_name == member) return std::move(each);
+        for (const UpstreamStatus& each : hearing.registry.plan().upstreams) {
+            if (each.member_name == member) return each;
         }
         ADD_FAILURE() << member;
         return {};
@@ -68,7 +70,7 @@ TEST_F(MaintenanceListTest, takes_a_member_out_of_one_application_or_of_all_and_
     EXPECT_FALSE(said.remove({"b2"}));
     say();
     EXPECT_EQ(routes(), (Texts{first + ": b1 b2", second + ": b1 b2"}));
-    EXPECT_TRUE(hearing.registry.refusals().empty());
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
 }
 
 TEST_F(MaintenanceListTest, holds_for_who_comes_later_and_for_the_last_one) {
@@ -85,14 +87,16 @@ TEST_F(MaintenanceListTest, is_stronger_than_a_guard_that_keeps_the_unreachable)
     join("b2");
     said.add({"b2"}, "");
     say();
-    hearing.registry.handle_unavailable(
-        hearing.now, "b2", hearing.registry.endpoints_of("b2").at(0), reason::timeout, "kept");
+    note_probe(hearing.registry, hearing.now,
+               UpstreamDown{"b2", hearing.registry.members().endpoints_of("b2").at(0),
+                            std::string(reason::timeout), "kept"});
     pass(1s);
     EXPECT_EQ(routes(), (Texts{first + ": b1", second + ": b1"}));
 }
 
 TEST_F(MaintenanceListTest, lets_who_comes_back_start_slowly) {
-    hearing.registry.set_rotation(hearing.now, {.slow_start = 40s});
+    hearing.registry.configure(
+        hearing.now, [&](RoutingSettings& settings) { settings.rotation = {.slow_start = 40s}; });
     join("b1");
     join("b2");
     pass(60s);

@@ -59,7 +59,7 @@ class Hearing {
     /// "b1 100 from lb2", "b1 9 from its metadata, incomplete".
     [[nodiscard]] Texts backends() const {
         Texts views;
-        for (const BackendView& view : registry.backends()) {
+        for (const BackendView& view : registry.members().views()) {
             views.push_back(view.member_name + " " + std::to_string(view.applications.size()) +
                             " from " + view.source + (view.complete ? "" : ", incomplete"));
         }

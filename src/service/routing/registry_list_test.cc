@@ -130,7 +130,7 @@ TEST(RegistryOfLists, pools_members_with_equal_lists) {
     }
     EXPECT_EQ(hearing.routes(), 100u);
     EXPECT_EQ(hearing.registry.table().routes[99].upstreams.size(), 3u);
-    const auto views = hearing.registry.backends();
+    const auto views = hearing.registry.members().views();
     EXPECT_EQ(views[0].applications.data(), views[2].applications.data());
 }
 
@@ -157,10 +157,10 @@ TEST(RegistryOfLists, says_what_is_wrong_with_a_list_and_serves_what_it_has) {
     hearing.now += 1s;
     hearing.settle();
     EXPECT_EQ(hearing.registry.table().routes[0].upstreams[0].endpoint.ip_text(), "10.0.0.7");
-    EXPECT_EQ(hearing.registry.refusals().size(), 1u);
+    EXPECT_EQ(hearing.registry.plan().refusals.size(), 1u);
     EXPECT_EQ(hearing.refusals(), Texts{});
     hearing.tell(Change::Updated, "b1", announcing("another", 10));
-    EXPECT_EQ(hearing.registry.refusals().size(), 0u);
+    EXPECT_EQ(hearing.registry.plan().refusals.size(), 0u);
 }
 
 TEST(RegistryOfLists, counts_each_fault_once) {
@@ -173,8 +173,8 @@ TEST(RegistryOfLists, counts_each_fault_once) {
                       digest_of("no list").text() + "\"}"));
     hearing.learn("b1", "no list", "b1");
     // Sixteen of the metadata and one of the list.
-    ASSERT_EQ(hearing.registry.refusals().size(), refusals_per_member_max);
-    EXPECT_TRUE(std::ranges::any_of(hearing.registry.refusals(), [](const Refusal& refusal) {
+    ASSERT_EQ(hearing.registry.plan().refusals.size(), refusals_per_member_max);
+    EXPECT_TRUE(std::ranges::any_of(hearing.registry.plan().refusals, [](const Refusal& refusal) {
         return refusal.reason == "2 more applications are not routed";
     }));
 }
@@ -219,7 +219,7 @@ TEST(RegistryOfLists, reads_a_text_once_however_often_it_is_announced) {
         for (const LongList* list : {&one, &other}) {
             hearing.tell(Change::Updated, "b1", list->metadata);
             EXPECT_EQ(hearing.learn("b1", *list, "b1"), 100u);
-            seen.insert(hearing.registry.backends()[0].applications.data());
+            seen.insert(hearing.registry.members().views()[0].applications.data());
         }
     }
     EXPECT_EQ(seen.size(), 2u);
@@ -230,7 +230,7 @@ TEST(RegistryOfLists, reads_a_text_once_however_often_it_is_announced) {
     hearing.texts.clear();
     hearing.tell(Change::Updated, "b1", one.metadata);
     hearing.learn("b1", one, "b1");
-    const std::vector<BackendView> backends = hearing.registry.backends();
+    const std::vector<BackendView> backends = hearing.registry.members().views();
     EXPECT_TRUE(seen.contains(backends[1].applications.data()));
     EXPECT_NE(backends[0].applications.data(), backends[1].applications.data());
 }

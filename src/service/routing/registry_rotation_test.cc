@@ -1,5 +1,7 @@
 #include <gtest/gtest.h>
 
+#include "service/routing/member_updates.h"
+#include "service/routing/probe_results.h"
 #include "service/routing/registry_fixture_test.h"
 #include "text/text_format.h"
 
@@ -16,7 +18,8 @@ Bytes announce(Availability state = Availability::Healthy) {
 class Rotation : public testing::Test {
   protected:
     void configure(const RotationConfig& config) {
-        hearing.registry.set_rotation(hearing.now, config);
+        hearing.registry.configure(hearing.now,
+                                   [&](RoutingSettings& settings) { settings.rotation = config; });
     }
     void join(const std::string& name, Availability state = Availability::Healthy) {
         hearing.tell(Change::Joined, name, announce(state));
@@ -32,13 +35,17 @@ class Rotation : public testing::Test {
         }
         hearing.now = until;
     }
-    [[nodiscard]] Endpoint endpoint() const { return hearing.registry.endpoints_of("b1").at(0); }
+    [[nodiscard]] Endpoint endpoint() const {
+        return hearing.registry.members().endpoints_of("b1").at(0);
+    }
     void lose(const std::string& name, std::string_view stays = {}) {
-        hearing.registry.handle_unavailable(hearing.now, name, endpoint(), reason::timeout, stays);
+        note_probe(
+            hearing.registry, hearing.now,
+            UpstreamDown{name, endpoint(), std::string(reason::timeout), std::string(stays)});
         pass(1s);
     }
     void find(const std::string& name) {
-        hearing.registry.handle_available(hearing.now, name, endpoint());
+        note_probe(hearing.registry, hearing.now, UpstreamUp{name, endpoint()});
         pass(1s);
     }
     /// "b1 b2:25", those with less than full weight with it.
@@ -53,8 +60,8 @@ class Rotation : public testing::Test {
         return text;
     }
     [[nodiscard]] UpstreamStatus status(const std::string& name) const {
-        for (UpstreamStatus& each : hearing.registry.statuses()) {
-            if (each.member_name == name) return std::move(each);
+        for (const UpstreamStatus& each : hearing.registry.plan().upstreams) {
+            if (each.member_name == name) return each;
         }
         ADD_FAILURE() << name;
         return {};
@@ -97,7 +104,7 @@ TEST_F(Rotation, is_never_of_those_whom_a_person_took_out) {
     join("b1", Availability::Draining);
     join("b2", Availability::Maintenance);
     EXPECT_TRUE(hearing.registry.table().routes.empty());
-    EXPECT_TRUE(hearing.registry.refusals().empty());
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
 }
 
 TEST_F(Rotation, lets_a_newer_version_have_the_name_when_its_checks_pass) {
@@ -150,14 +157,14 @@ TEST_F(Rotation, holds_back_who_falls_out_again_and_again_and_says_so) {
         join("b2");
     }
     EXPECT_EQ(in_rotation(), "b1");
-    EXPECT_EQ(hearing.registry.refusals().size(), 1U);
+    EXPECT_EQ(hearing.registry.plan().refusals.size(), 1U);
     EXPECT_EQ(status("b2").note, "held back: it failed several times within minutes");
     EXPECT_EQ(rough_text(status("b2").until - hearing.now), "80 s");
     pass(59s);
     EXPECT_EQ(in_rotation(), "b1");
     pass(30s);
     EXPECT_EQ(in_rotation(), "b1 b2");
-    EXPECT_TRUE(hearing.registry.refusals().empty());
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
     EXPECT_EQ(hearing.registry.next_deadline(), never);
 }
 

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "service/routing/registry_fixture_test.h"
+#include "service/routing/stored_routing.h"
 
 namespace scrimp::service {
 namespace {
@@ -25,15 +26,17 @@ TEST(Registry, keeps_who_had_a_domain_when_the_operator_has_its_backends_spoken_
     hearing.tell(Change::Joined, "b1", of_shop);
     hearing.tell(Change::Joined, "b2", of_rival);
     hearing.now += 1s;
-    hearing.registry.set_policy(hearing.now, policy);
+    hearing.registry.configure(hearing.now,
+                               [&](RoutingSettings& settings) { settings.policy = policy; });
     hearing.settle();
     ASSERT_TRUE(hearing.routes_to("shop"));
     EXPECT_EQ(hearing.registry.table().routes[0].application.protocol, Protocol::Https);
-    EXPECT_TRUE(hearing.registry.statuses()[1].in_rotation) << "after alpha, in alphabetical order";
+    EXPECT_TRUE(hearing.registry.plan().upstreams[1].in_rotation)
+        << "after alpha, in alphabetical order";
 
     std::vector<SnapshotMember> members = {{"b1", *parse_ip("10.0.0.1"), of_shop},
                                            {"b2", *parse_ip("10.0.0.1"), of_rival}};
-    hearing.registry.note_waiting(members);
+    note_waiting(hearing.registry.facts(), hearing.registry.table(), members);
     Hearing later(policy);
     later.registry.restore(later.now, members);
     EXPECT_TRUE(later.routes_to("shop"));
@@ -53,13 +56,17 @@ TEST(Registry, refuses_types_it_does_not_support_in_words) {
                      "b1 tls protocol: https is not supported by this balancer; "
                      "supported-protocols lists http"}));
     hearing.now += 1s;
-    hearing.registry.set_policy(hearing.now, {});
+    hearing.registry.configure(hearing.now,
+                               [&](RoutingSettings& settings) { settings.policy = {}; });
     hearing.settle();
     EXPECT_EQ(hearing.routes(), 3u);
-    EXPECT_TRUE(hearing.registry.refusals().empty());
-    hearing.registry.set_policy(hearing.now, {});
+    EXPECT_TRUE(hearing.registry.plan().refusals.empty());
+    hearing.registry.configure(hearing.now,
+                               [&](RoutingSettings& settings) { settings.policy = {}; });
     EXPECT_EQ(hearing.registry.next_deadline(), never);
-    hearing.registry.set_policy(hearing.now, {.protocols = {Protocol::Https}, .listen_ports = {}});
+    hearing.registry.configure(hearing.now, [&](RoutingSettings& settings) {
+        settings.policy = {.protocols = {Protocol::Https}, .listen_ports = {}};
+    });
     hearing.now += 1s;
     hearing.settle();
     EXPECT_TRUE(hearing.routes_to("tls"));

@@ -130,7 +130,7 @@ TEST(Registry, is_the_same_table_in_whatever_order_members_come) {
         }
     }
     EXPECT_EQ(forth.table(), back.table());
-    EXPECT_EQ(forth.registry.refusals(), back.registry.refusals());
+    EXPECT_EQ(forth.registry.plan().refusals, back.registry.plan().refusals);
 }
 
 TEST(Registry, keeps_suspects_and_drops_who_left_or_failed) {
@@ -196,7 +196,7 @@ TEST(Registry, lets_backends_share_an_application_whatever_their_ports) {
     cluster.join("b1", "10.0.0.1", announce({{.application_port = 32768}}));
     cluster.join("b2", "10.0.0.2", announce({{.application_port = 32771}}));
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:32768 b2@10.0.0.2:32771\n");
-    EXPECT_TRUE(cluster.registry.refusals().empty());
+    EXPECT_TRUE(cluster.registry.plan().refusals.empty());
     // A container starts anew, on another port.
     cluster.tell(Change::Updated, "b1", "10.0.0.1", announce({{.application_port = 32800}}));
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:32800 b2@10.0.0.2:32771\n");
@@ -239,8 +239,8 @@ TEST(Registry, serves_each_domain_by_the_backends_that_announce_it) {
     EXPECT_EQ(serving("shop.example"), (Texts{"b1", "b2", "b3"}));
     EXPECT_EQ(serving("old.example"), (Texts{"b1", "b3"}));
     EXPECT_EQ(serving("new.example"), (Texts{"b2"}));
-    EXPECT_TRUE(cluster.registry.refusals().empty());
-    for (const UpstreamStatus& each : cluster.registry.statuses()) {
+    EXPECT_TRUE(cluster.registry.plan().refusals.empty());
+    for (const UpstreamStatus& each : cluster.registry.plan().upstreams) {
         EXPECT_TRUE(each.in_rotation) << each.member_name;
     }
     cluster.tell(Change::Updated, "b1", "10.0.0.1", after);
@@ -276,7 +276,7 @@ TEST(Registry, gives_a_domain_to_most_backends_then_to_the_one_who_has_it_then_t
     cluster.tell(Change::Failed, "b1", "10.0.0.1", new_name);
     cluster.tell(Change::Failed, "b2", "10.0.0.2", new_name);
     EXPECT_EQ(cluster.table(), "shop:443 b3@10.0.0.3:8080 b4@10.0.0.4:8080\n");
-    EXPECT_TRUE(cluster.registry.refusals().empty());
+    EXPECT_TRUE(cluster.registry.plan().refusals.empty());
 }
 
 TEST(Registry, keeps_the_incumbent_of_a_tie_and_else_takes_the_lesser) {
@@ -301,11 +301,11 @@ TEST(Registry, refuses_a_later_claim_once_and_routes_it_when_the_holder_is_gone)
               (Texts{"b2 thief domains: 'shop.example' on port 443 is held by 'shop'", "changed"}));
     cluster.join("b3", "10.0.0.3", announce({{}}));
     EXPECT_EQ(cluster.actions(), Texts{"changed"});
-    EXPECT_EQ(cluster.registry.refusals().size(), 1u);
+    EXPECT_EQ(cluster.registry.plan().refusals.size(), 1u);
     cluster.tell(Change::Left, "b1", "10.0.0.1", announce({{}}));
     cluster.tell(Change::Left, "b3", "10.0.0.3", announce({{}}));
     EXPECT_EQ(cluster.table(), "thief:443 b2@10.0.0.2:8080\n");
-    EXPECT_TRUE(cluster.registry.refusals().empty());
+    EXPECT_TRUE(cluster.registry.plan().refusals.empty());
 }
 
 TEST(Registry, gives_a_domain_on_a_port_to_one_application) {
@@ -323,8 +323,8 @@ TEST(Registry, gives_a_domain_on_a_port_to_one_application) {
     const auto domains = cluster.registry.table().routes[2].application.domains;
     ASSERT_EQ(domains.size(), 1u);
     EXPECT_EQ(domains[0].text(), "other.example");
-    ASSERT_EQ(cluster.registry.refusals().size(), 1u);
-    EXPECT_EQ(cluster.registry.refusals()[0],
+    ASSERT_EQ(cluster.registry.plan().refusals.size(), 1u);
+    EXPECT_EQ(cluster.registry.plan().refusals[0],
               (Refusal{"b2", "thief", "domains: 'shop.example' on port 443 is held by 'shop'",
                        false, RefusalKind::DomainTaken}));
 }
@@ -334,7 +334,7 @@ TEST(Registry, takes_names_that_differ_in_capitals_only_for_one) {
     cluster.join("b1", "10.0.0.1", announce({{}}));
     cluster.join("b2", "10.0.0.2", announce({{.name = "SHOP"}}));
     EXPECT_EQ(cluster.table(), "shop:443 b1@10.0.0.1:8080 b2@10.0.0.2:8080\n");
-    EXPECT_TRUE(cluster.registry.refusals().empty());
+    EXPECT_TRUE(cluster.registry.plan().refusals.empty());
 }
 
 TEST(Registry, refuses_the_ports_the_balancer_listens_on) {
@@ -448,7 +448,7 @@ TEST(Registry, holds_its_promises_whatever_the_cluster_says) {
             }
         }
         // Whatever is announced is routed or refused, never just forgotten.
-        for (const Refusal& refusal : cluster.registry.refusals()) {
+        for (const Refusal& refusal : cluster.registry.plan().refusals) {
             spoken_for.emplace(refusal.member_name, lower(refusal.application));
         }
         for (const auto& [name, applications] : announced) {

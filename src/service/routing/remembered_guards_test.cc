@@ -4,7 +4,9 @@
 #include "service/application/access_control.h"
 #include "service/queries/list_fixture_test.h"
 #include "service/routing/closed_places_test.h"
+#include "service/routing/peer_records.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/table/places.h"
 #include "text/json.h"
 
@@ -59,7 +61,7 @@ TEST_F(RememberedGuards, leave_a_path_that_only_inherits_them_to_the_other_backe
     hear("b2", {""});
     switch_off("b1");
     EXPECT_EQ(visitors("/admin"), "10.0.0.0/8");
-    EXPECT_EQ(registry.memory().records.rules.size(), 1U);
+    EXPECT_EQ(routing_memory(registry.facts(), registry.table()).records.rules.size(), 1U);
     EXPECT_TRUE(registry.release(now, "shop.example/"));
     EXPECT_EQ(visitors("/admin"), "everybody");
 }
@@ -90,7 +92,7 @@ TEST_F(RememberedGuards, of_a_path_are_not_replaced_by_a_weaker_value_that_it_in
     hear("b2", {office, admin + "," + office});
     EXPECT_EQ(visitors("/admin"), "nobody");
     EXPECT_EQ(visitors("/"), "10.0.0.0/8");
-    EXPECT_EQ(registry.refusals().at(0).reason,
+    EXPECT_EQ(registry.plan().refusals.at(0).reason,
               "allow: the rule of b1, which no longer serves the site, still applies; set the key "
               "here, or drop that rule on a balancer: scrimplb release shop.example/admin");
     hear("b2", {office, admin + ",'allow':['10.2.0.0/16']"});
@@ -104,20 +106,21 @@ TEST_F(RememberedGuards, of_a_path_leave_a_stricter_value_that_it_inherits) {
     hear("b2", {desk, admin + "," + desk});
     switch_off("b1");
     EXPECT_EQ(visitors("/admin"), "10.1.0.0/16");
-    EXPECT_TRUE(registry.refusals().empty());
+    EXPECT_TRUE(registry.plan().refusals.empty());
 }
 
 TEST_F(RememberedGuards, that_an_earlier_version_recorded_for_an_inheriting_path_end) {
     hear("b1", {admin + "," + office});
-    SiteRecords of_peer = registry.memory().records;
+    SiteRecords of_peer = routing_memory(registry.facts(), registry.table()).records;
     of_peer.rules.at(0).holders["b0"] = {"a replaced machine"};
     of_peer.rules.at(0).version += 1000;
     hear("b1", {office, admin + "," + office});
     hear("b9", {});
-    const std::uint64_t revision = registry.records_revision();
-    registry.handle_records(now, "b9", of_peer);
+    const std::uint64_t revision = registry.facts().ledger.revision();
+    merge_peer_records(registry, now, "b9", {.sites = of_peer});
     pass(1s);
-    EXPECT_EQ(registry.records_revision(), revision) << "the peer would record the rule again";
+    EXPECT_EQ(registry.facts().ledger.revision(), revision)
+        << "the peer would record the rule again";
     switch_off("b1");
     hear("b2", {"'allow':['192.0.2.0/24']", admin + ",'allow':['192.0.2.0/24']"});
     EXPECT_EQ(visitors("/admin"), "192.0.2.0/24");
@@ -156,7 +159,7 @@ TEST_F(RememberedGuards, of_a_primary_are_not_replaced_by_its_guard_for_a_path_o
 TEST_F(RememberedGuards, of_a_closed_path_include_those_that_it_inherits) {
     hear("b1", {office, admin + ",'deny':['10.0.0.1/32']," + office});
     switch_off("b1");
-    const std::vector<Application> closed = registry.guarded_table().closed;
+    const std::vector<Application> closed = registry.plan().guarded_table().closed;
     ASSERT_EQ(closed.size(), 2U);
     for (const Application& each : closed) EXPECT_EQ(each.options->allow.size(), 1U);
 }
@@ -176,19 +179,22 @@ TEST_F(RememberedGuards, of_a_path_do_not_bring_back_a_password_that_the_site_ha
     hear("b2", {admin});
     switch_off("b1");
     EXPECT_EQ(visitors("/admin"), "10.1.0.0/16");
-    const Application site = registry.vacant_sites().at(0).application;
+    const Application site = registry.plan().vacant.at(0).application;
     const Options old{
         .basic_auth = answering(registry.table(), "shop.example", "/admin")->options->basic_auth};
     const Options next{.basic_auth = {{"bob", old.basic_auth.at(0).hash}}};
     OptionChange change{.application = place_with(site, next), .key = "basic-auth", .writer = "w"};
     change.history.add(change.key, digests_of(old), digests_of(next), ChangeSource::Set);
-    registry.handle_own_changes(now, {&change, 1});
+    registry.update(now,
+                    [&](RoutingFacts& facts) { return facts.ledger.sites.merge({&change, 1}); });
     pass(1s);
     EXPECT_EQ(visitors("/admin"), "nobody");
 }
 
 TEST_F(RememberedGuards, apply_where_the_balancer_overrides_the_paths) {
-    registry.set_policy(now, {.overrides = {{"shop", {.said = {.paths = {"/shop"}}}}}});
+    registry.configure(now, [&](RoutingSettings& settings) {
+        settings.policy = {.overrides = {{"shop", {.said = {.paths = {"/shop"}}}}}};
+    });
     hear("b1", {office});
     hear("b2", {""});
     switch_off("b1");
@@ -217,7 +223,7 @@ TEST_F(RememberedGuards, do_not_expire_while_they_protect_another_path_or_domain
     EXPECT_EQ(visitors("/", "x.apps.example"), "10.0.0.0/8");
     hear("b2", {});
     pass(73h);
-    EXPECT_TRUE(registry.vacant_sites().empty());
+    EXPECT_TRUE(registry.plan().vacant.empty());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "base/bytes.h"
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
+#include "service/routing/option_intake.h"
 #include "service/routing/registry.h"
 #include "service/sites/site_records.h"
 
@@ -115,7 +116,10 @@ TEST(AppliedChanges, are_limited_without_losing_or_freezing_a_known_option) {
 
 class AcceptedChanges : public testing::Test {
   protected:
-    void SetUp() override { registry.expect_changes(); }
+    void SetUp() override {
+        registry.configure(registry.latest(),
+                           [](RoutingSettings& settings) { settings.fetches_changes = true; });
+    }
     void join(const std::string& name, const std::vector<std::string>& sites,
               const std::string& digest = "", swim::Change change = swim::Change::Joined) {
         const swim::Profile profile{
@@ -139,7 +143,9 @@ class AcceptedChanges : public testing::Test {
 };
 
 TEST_F(AcceptedChanges, need_an_admitted_sender_and_relay) {
-    registry.set_admission(now, {.rules = {{.nodes = {"b*", "lb*"}}}});
+    registry.configure(now, [&](RoutingSettings& settings) {
+        settings.admission = {.rules = {{.nodes = {"b*", "lb*"}}}};
+    });
     join("b1", {"'allow':['10.0.0.0/8']"});
     join("x2", {""});
     join("b3", {"'name':'zrival'"});
@@ -147,18 +153,18 @@ TEST_F(AcceptedChanges, need_an_admitted_sender_and_relay) {
     EXPECT_FALSE(opens("b3", ",'name':'zrival'"));
     EXPECT_FALSE(opens("b1", ",'relays':['x2','x9']"));
     EXPECT_TRUE(opens("b1", ",'relays':['lb9']"));
-    EXPECT_TRUE(registry.changes_for("x2", {{443, "a.example"}}).value().empty());
-    EXPECT_EQ(registry.changes_for("b1", {{443, "a.example"}}).value().size(), 1U);
+    EXPECT_TRUE(changes_for(registry.facts(), "x2", {{443, "a.example"}}).value().empty());
+    EXPECT_EQ(changes_for(registry.facts(), "b1", {{443, "a.example"}}).value().size(), 1U);
 }
 
 TEST_F(AcceptedChanges, are_awaited_for_a_new_site_but_never_close_a_routed_one) {
     join("b1", {""}, "d");
     EXPECT_TRUE(registry.table().routes.empty());
-    EXPECT_EQ(registry.refusals().size(), 1U);
+    EXPECT_EQ(registry.plan().refusals.size(), 1U);
     EXPECT_TRUE(opens("b1"));
     join("b2", {""}, "e");
     EXPECT_EQ(registry.table().routes.at(0).upstreams.size(), 2U);
-    EXPECT_TRUE(registry.refusals().empty());
+    EXPECT_TRUE(registry.plan().refusals.empty());
 }
 
 TEST_F(AcceptedChanges, are_awaited_when_an_application_moves_to_another_domain) {
@@ -176,15 +182,16 @@ TEST_F(AcceptedChanges, close_a_site_whose_guard_does_not_fit) {
     EXPECT_TRUE(opens("b1"));
     OptionChange filler = shop_change("'key':'allow','allow':['10.0.0.0/8']").at(0);
     filler.history.replaced.resize(10'000);
-    for (int site = 0; site < 100 && !registry.changes().is_exhausted(); ++site) {
+    for (int site = 0; site < 100 && !registry.facts().ledger.sites.is_exhausted(); ++site) {
         filler.application.domains = {Domain::parse("s" + std::to_string(site) + ".test").value()};
-        registry.handle_own_changes(now, {&filler, 1});
+        registry.update(
+            now, [&](RoutingFacts& facts) { return facts.ledger.sites.merge({&filler, 1}); });
     }
-    ASSERT_TRUE(registry.changes().is_exhausted());
+    ASSERT_TRUE(registry.facts().ledger.sites.is_exhausted());
     registry.handle_changes(now, "b1", "d", shop_change("'key':'deny','deny':['10.0.0.1/32']"));
     registry.handle_deadline(now += std::chrono::seconds{10});
     EXPECT_TRUE(registry.table().routes.empty());
-    EXPECT_EQ(registry.refusals().size(), 1U);
+    EXPECT_EQ(registry.plan().refusals.size(), 1U);
 }
 
 TEST_F(AcceptedChanges, end_with_their_site_unless_they_are_guards) {
@@ -194,17 +201,18 @@ TEST_F(AcceptedChanges, end_with_their_site_unless_they_are_guards) {
         registry.handle_changes(now, "b1", "d", shop_change(change));
     join("b1", {""}, "d", swim::Change::Updated);
     join("b1", {""}, "d", swim::Change::Failed);
-    EXPECT_EQ(registry.changes().in_force().size(), 3U) << "an offline backend keeps its site";
+    EXPECT_EQ(registry.facts().ledger.sites.in_force().size(), 3U)
+        << "an offline backend keeps its site";
     join("b1", {});
-    ASSERT_EQ(registry.changes().in_force().size(), 1U);
-    EXPECT_EQ(registry.changes().in_force().at(0)->change.key, "deny");
+    ASSERT_EQ(registry.facts().ledger.sites.in_force().size(), 1U);
+    EXPECT_EQ(registry.facts().ledger.sites.in_force().at(0)->change.key, "deny");
 }
 
 TEST_F(AcceptedChanges, list_the_replica_of_a_path_only_under_that_path) {
     join("b1", {"'paths':['/']"});
     join("b2", {"'paths':['/api'],'application-port':8081"});
-    EXPECT_EQ(registry.statuses().size(), 3U);
-    EXPECT_TRUE(std::ranges::all_of(registry.statuses(), &UpstreamStatus::in_rotation));
+    EXPECT_EQ(registry.plan().upstreams.size(), 3U);
+    EXPECT_TRUE(std::ranges::all_of(registry.plan().upstreams, &UpstreamStatus::in_rotation));
 }
 
 TEST_F(AcceptedChanges, return_a_path_to_a_site_that_an_offline_backend_guards) {

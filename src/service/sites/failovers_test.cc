@@ -5,7 +5,11 @@
 #include "service/application/go_balancers.h"
 #include "service/application/options_json.h"
 #include "service/queries/list_fixture_test.h"
+#include "service/routing/operator_commands.h"
+#include "service/routing/peer_records.h"
+#include "service/routing/probe_results.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/site_records.h"
 #include "service/upstreams/overload.h"
 #include "text/json.h"
@@ -61,9 +65,12 @@ struct FailoverScene {
         const Instant until = now + time;
         while (now < until) {
             const Instant step = std::min<Instant>(now + 1s, until);
-            registry.handle_standby_check(
-                now, {complete_since,
-                      is_standby_idle ? registry.unproven_standbys() : std::set<Endpoint>()});
+            registry.update(now, [&](RoutingFacts& facts) {
+                return facts.ledger.failovers.handle_check(
+                    now, {complete_since,
+                          is_standby_idle ? registry.facts().ledger.failovers.unproven_standbys()
+                                          : std::set<Endpoint>()});
+            });
             while (registry.next_deadline() <= step) {
                 now = std::max(now, registry.next_deadline());
                 registry.handle_deadline(now);
@@ -72,7 +79,10 @@ struct FailoverScene {
         }
     }
     void write_to(const std::string& name) {
-        registry.handle_write(now, {shops.at(name).name.folded(), endpoint_of(name)});
+        registry.update(now, [&](RoutingFacts& facts) {
+            return facts.ledger.failovers.handle_write(
+                {shops.at(name).name.folded(), endpoint_of(name)});
+        });
         pass(100ms);
     }
     /// The primary fails and returns.
@@ -82,16 +92,19 @@ struct FailoverScene {
         hear("primary");
     }
     Result<std::size_t> fail_back() {
-        return registry.fail_back(now, shops.at("primary").name.text(), "");
+        return service::fail_back(registry, now, shops.at("primary").name.text(), "");
     }
-    [[nodiscard]] bool awaits_failback() const { return registry.statuses().at(0).awaits_failback; }
+    [[nodiscard]] bool awaits_failback() const {
+        return registry.plan().upstreams.at(0).awaits_failback;
+    }
     /// Takes the records of another balancer, as they travel.
     void hear_peer(const FailoverScene& peer) {
         const auto metadata = encode_metadata(Role::LoadBalancer, {}, {.acknowledges = true});
         registry.handle_event(now, event_of(Change::Updated, "peer", "10.0.0.9", metadata->bytes));
         Json body = Json::object();
-        write_failovers(body, peer.registry.memory().failovers);
-        registry.handle_failovers(now, "peer", read_failovers(body));
+        write_failovers(body,
+                        routing_memory(peer.registry.facts(), peer.registry.table()).failovers);
+        merge_peer_records(registry, now, "peer", {.failovers = read_failovers(body)});
         pass(100ms);
     }
     /// The members that get requests.
@@ -156,7 +169,9 @@ TEST_F(Failover, applies_on_all_unhealthy_to_one_group_only) {
     hear("primary", failing);
     hear("standby", failing);
     EXPECT_EQ(serving(), "primary");
-    registry.set_rotation(now, {.on_all_unhealthy = OnAllUnhealthy::None});
+    registry.configure(now, [&](RoutingSettings& settings) {
+        settings.rotation = {.on_all_unhealthy = OnAllUnhealthy::None};
+    });
     pass(1s);
     EXPECT_EQ(serving(), "");
     hear("standby");
@@ -166,10 +181,12 @@ TEST_F(Failover, applies_on_all_unhealthy_to_one_group_only) {
 TEST_F(Failover, waits_for_a_deployment_of_the_primary) {
     begin();
     hear("primary", deploying_condition(30s));
-    registry.handle_unavailable(now, "primary", endpoint_of("primary"), reason::refused);
+    note_probe(registry, now,
+               UpstreamDown{"primary", endpoint_of("primary"), std::string(reason::refused), {}});
     pass(5min);
     EXPECT_NE(serving(), "standby");
-    registry.handle_unavailable(now, "primary", endpoint_of("primary"), reason::timeout);
+    note_probe(registry, now,
+               UpstreamDown{"primary", endpoint_of("primary"), std::string(reason::timeout), {}});
     pass(1s);
     EXPECT_EQ(serving(), "standby") << "its machine has vanished meanwhile";
 }
@@ -178,11 +195,12 @@ TEST_F(Failover, keeps_a_primary_whose_node_restarts_until_its_port_closes) {
     begin();
     hear("primary", stopping);
     EXPECT_EQ(serving(), "primary");
-    EXPECT_TRUE(registry.may_be_restarting("primary"));
+    EXPECT_TRUE(may_be_restarting(registry.facts(), "primary"));
     hear("primary", starting);
     EXPECT_EQ(serving(), "primary");
     hear("primary", stopping);
-    registry.handle_unavailable(now, "primary", endpoint_of("primary"), reason::refused);
+    note_probe(registry, now,
+               UpstreamDown{"primary", endpoint_of("primary"), std::string(reason::refused), {}});
     pass(1s);
     EXPECT_EQ(serving(), "standby");
 }
@@ -190,7 +208,7 @@ TEST_F(Failover, keeps_a_primary_whose_node_restarts_until_its_port_closes) {
 TEST_F(Failover, drains_a_stopping_node_if_another_primary_is_healthy_or_there_is_no_standby) {
     hear("primary", stopping);
     EXPECT_EQ(serving(), "");
-    EXPECT_FALSE(registry.may_be_restarting("primary"));
+    EXPECT_FALSE(may_be_restarting(registry.facts(), "primary"));
     hear("second");
     hear("standby");
     EXPECT_EQ(serving(), "second");
@@ -216,11 +234,12 @@ TEST_F(Failover, waits_for_the_primary_if_it_hears_the_standby_first) {
 TEST_F(Failover, overrides_the_panic_threshold_only_while_the_standby_responds) {
     begin();
     for (const char* const name : {"primary", "standby"}) {
-        registry.handle_unavailable(now, name, endpoint_of(name), reason::timeout, "kept");
+        note_probe(registry, now,
+                   UpstreamDown{name, endpoint_of(name), std::string(reason::timeout), "kept"});
     }
     pass(1min);
     EXPECT_EQ(serving(), "primary");
-    registry.handle_available(now, "standby", endpoint_of("standby"));
+    note_probe(registry, now, UpstreamUp{"standby", endpoint_of("standby")});
     pass(standby_settle - 1s);
     EXPECT_EQ(serving(), "primary");
     pass(2s);
@@ -247,7 +266,8 @@ TEST_F(Failover, keeps_the_decision_and_the_guards_of_a_lost_primary_across_a_re
     const SnapshotMember standby{"standby", *parse_ip(address_of("standby"), 9999),
                                  encode_metadata(Role::Backend, {shops.at("standby")})->bytes};
     RoutingMemory memory;
-    const auto members = parse_snapshot(render_snapshot({standby}, registry.memory()), &memory);
+    const auto members = parse_snapshot(
+        render_snapshot({standby}, routing_memory(registry.facts(), registry.table())), &memory);
     FailoverScene restarted;
     restarted.registry.restore(restarted.now, members.value(), memory);
     EXPECT_EQ(restarted.serving(), "standby");
@@ -260,13 +280,13 @@ TEST_F(Failover, keeps_the_decision_and_the_guards_of_a_lost_primary_across_a_re
 TEST_F(Failover, reports_a_standby_that_is_gone_but_not_one_that_gives_up_the_role) {
     begin();
     hear("standby", {}, Change::Left);
-    EXPECT_EQ(registry.statuses().at(0).missing_standby, "standby");
+    EXPECT_EQ(registry.plan().upstreams.at(0).missing_standby, "standby");
     hear("standby");
     shops.at("standby") = shop_with(Json::object());
     hear("standby");
     pass(failover_news_delay);
     EXPECT_EQ(serving(), "primarystandby");
-    EXPECT_TRUE(registry.memory().failovers.empty());
+    EXPECT_TRUE(routing_memory(registry.facts(), registry.table()).failovers.empty());
 }
 
 TEST_F(Failover, routes_to_a_standby_at_once_when_it_is_promoted) {
@@ -282,13 +302,14 @@ TEST_F(Failover, follows_a_balancer_that_cannot_use_the_primary) {
     peer.begin();
     hear_peer(peer);
     begin();
-    peer.registry.handle_unavailable(peer.now, "primary", endpoint_of("primary"), reason::timeout);
+    note_probe(peer.registry, peer.now,
+               UpstreamDown{"primary", endpoint_of("primary"), std::string(reason::timeout), {}});
     peer.pass(1s);
     hear_peer(peer);
     pass(5min);
     EXPECT_EQ(serving(), "standby");
 
-    peer.registry.handle_available(peer.now, "primary", endpoint_of("primary"));
+    note_probe(peer.registry, peer.now, UpstreamUp{"primary", endpoint_of("primary")});
     peer.pass(1s);
     hear_peer(peer);
     EXPECT_EQ(serving(), "standby");
@@ -377,7 +398,8 @@ TEST_F(Failover, assumes_a_write_on_a_tcp_site) {
 TEST_F(Failover, assumes_a_write_after_a_restart) {
     fail_over();
     RoutingMemory memory;
-    ASSERT_TRUE(parse_snapshot(render_snapshot({}, registry.memory()), &memory));
+    ASSERT_TRUE(parse_snapshot(
+        render_snapshot({}, routing_memory(registry.facts(), registry.table())), &memory));
     FailoverScene restarted;
     restarted.registry.restore(restarted.now, {}, memory);
     restarted.begin();
@@ -557,8 +579,10 @@ struct Overload : Failover {
     }
     void respond_for(int seconds) {
         for (int i = 0; i < seconds; ++i) {
-            registry.handle_response(now, {shops.at("second").name.folded(), endpoint_of("second")},
-                                     false);
+            registry.update(now, [&](RoutingFacts& facts) {
+                return facts.health.slow.handle_response(
+                    now, {shops.at("second").name.folded(), endpoint_of("second")}, false);
+            });
             pass(1s);
         }
     }
@@ -583,28 +607,30 @@ TEST_F(Overload, does_not_prefer_a_slow_backend_to_one_that_may_be_slow_too) {
     hear("primary", late);
     respond_for(3);
     EXPECT_EQ(serving(), "primarysecond");
-    EXPECT_TRUE(hung_upstreams(registry.statuses()).empty());
+    EXPECT_TRUE(hung_upstreams(registry.plan().upstreams).empty());
     respond_for(3);
     EXPECT_EQ(serving(), "second");
 }
 
 TEST_F(Overload, gives_up_the_requests_of_a_hung_backend_only_for_a_healthy_sibling) {
     hear("second", late);
-    EXPECT_EQ(hung_upstreams(registry.statuses()),
+    EXPECT_EQ(hung_upstreams(registry.plan().upstreams),
               (std::map<Endpoint, Instant>{{endpoint_of("second"), Instant()}}));
     hear("primary", late);
     EXPECT_EQ(serving(), "standby");
-    EXPECT_TRUE(hung_upstreams(registry.statuses()).empty());
+    EXPECT_TRUE(hung_upstreams(registry.plan().upstreams).empty());
 }
 
 TEST_F(Overload, gives_the_requests_of_a_backend_that_fails_only_a_probe_more_time) {
     const Instant found = now;
-    registry.set_outliers(now,
-                          {{{shops.at("second").name.folded(), endpoint_of("second")},
-                            {.condition = {Availability::Unavailable, std::string(reason::timeout)},
-                             .since = found}}});
+    registry.update(now, [&](RoutingFacts& facts) {
+        return facts.health.history.set_outliers(
+            {{{shops.at("second").name.folded(), endpoint_of("second")},
+              {.condition = {Availability::Unavailable, std::string(reason::timeout)},
+               .since = found}}});
+    });
     pass(1s);
-    EXPECT_EQ(hung_upstreams(registry.statuses()).at(endpoint_of("second")),
+    EXPECT_EQ(hung_upstreams(registry.plan().upstreams).at(endpoint_of("second")),
               found + outlier_release_delay);
 }
 
@@ -618,10 +644,10 @@ TEST_F(Overload, removes_a_hung_backend_and_a_failing_one_at_once) {
 
 TEST_F(Overload, probes_only_if_most_backends_time_out) {
     hear("second", late);
-    EXPECT_TRUE(overload_probes(registry.statuses()).empty());
+    EXPECT_TRUE(overload_probes(registry.plan().upstreams).empty());
     hear("standby", {}, Change::Left);
     hear("primary", late);
-    EXPECT_EQ(overload_probes(registry.statuses()).size(), 2U);
+    EXPECT_EQ(overload_probes(registry.plan().upstreams).size(), 2U);
 }
 
 }  // namespace

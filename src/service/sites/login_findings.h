@@ -22,6 +22,13 @@ enum class LoginFinding : std::uint8_t {
 /// The keys are as login_sites() returns them.
 using LoginFindings = std::map<Application, LoginFinding>;
 
+/// Closes or reopens a site, after its service has allowed or rejected an anonymous request.
+/// Returns true if that is a change.
+inline bool note_login_check(LoginFindings& findings, const Application& site, bool is_allowed) {
+    return is_allowed ? findings.emplace(site, LoginFinding::Closed).second
+                      : findings.erase(site) > 0;
+}
+
 void write_login_findings(nlohmann::json& object, const LoginFindings& findings);
 /// Returns nothing if write_login_findings() was not called for the object.
 [[nodiscard]] std::optional<LoginFindings> read_login_findings(const nlohmann::json& object);

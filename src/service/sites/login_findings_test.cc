@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "service/routing/registry_fixture_test.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/login_watch.h"
 
 namespace scrimp::service {
@@ -26,8 +27,9 @@ class ClosedLogin : public testing::Test {
     }
     void check(bool is_allowed) {
         balancer_->now += 1s;
-        balancer_->registry.handle_login_check(balancer_->now, login_sites(shop_).at(0),
-                                               is_allowed);
+        balancer_->registry.update(balancer_->now, [&](RoutingFacts& facts) {
+            return note_login_check(facts.ledger.logins, login_sites(shop_).at(0), is_allowed);
+        });
         balancer_->settle();
     }
     /// Restores a new registry from the text of a snapshot.
@@ -54,7 +56,7 @@ TEST_F(ClosedLogin, lasts_until_the_service_rejects_a_request) {
     EXPECT_FALSE(is_closed());
     check(true);
     EXPECT_TRUE(is_closed());
-    restart(balancer_->registry.memory());
+    restart(routing_memory(balancer_->registry.facts(), balancer_->registry.table()));
     EXPECT_TRUE(is_closed());
     announce(Change::Updated, {shop_});
     announce(Change::Updated, {shop_, named_site("sso")});
@@ -69,17 +71,17 @@ TEST_F(ClosedLogin, ends_when_the_owner_turns_the_check_off) {
     open.options = open.options.edited([](Options& each) { each.auth_check = auth_check_off; });
     announce(Change::Updated, {open, named_site("sso")});
     EXPECT_FALSE(is_closed());
-    EXPECT_TRUE(balancer_->registry.login_findings().empty());
+    EXPECT_TRUE(balancer_->registry.facts().ledger.logins.empty());
 }
 
 TEST_F(ClosedLogin, spares_a_site_from_before_the_upgrade_until_its_service_rejects_a_request) {
     restart({});
     check(true);
-    restart(balancer_->registry.memory());
+    restart(routing_memory(balancer_->registry.facts(), balancer_->registry.table()));
     check(true);
     EXPECT_FALSE(is_closed());
     check(false);
-    restart(balancer_->registry.memory());
+    restart(routing_memory(balancer_->registry.facts(), balancer_->registry.table()));
     check(true);
     EXPECT_TRUE(is_closed());
 }

@@ -2,18 +2,16 @@
 
 #include <algorithm>
 #include <limits>
-#include <set>
 
-#include "service/application/access_control.h"
-#include "service/sites/openings.h"
-#include "service/table/places.h"
+#include "service/table/weaker_guards.h"
 
 namespace scrimp::service {
 
-std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable& served,
-                                        std::int64_t since, const SiteMemory& changes) {
-    std::set<std::string> sites;
-    std::set<const Route*> weakened;
+std::map<const Route*, std::set<std::string>> find_weakened(const RoutingTable& table,
+                                                            const RoutingTable& served,
+                                                            std::int64_t since,
+                                                            const SiteMemory& changes) {
+    std::map<const Route*, std::set<std::string>> weakened;
     for (const WeakerGuard& each :
          weaker_guards(served, table, std::numeric_limits<std::size_t>::max()).found) {
         const auto was_set_again = [&](std::string_view key) {
@@ -23,15 +21,10 @@ std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable&
                        found->change.at >= since;
             });
         };
-        if (std::ranges::all_of(each.keys, was_set_again)) continue;
-        sites.insert(each.site.text());
-        weakened.insert(each.after);
+        if (!std::ranges::all_of(each.keys, was_set_again))
+            weakened[each.after].insert(each.site.text());
     }
-    for (Route& route : table.routes) {
-        if (weakened.contains(&route))
-            route.application.options = route.application.options.edited(refuse_everybody);
-    }
-    return {sites.begin(), sites.end()};
+    return weakened;
 }
 
 }  // namespace scrimp::service

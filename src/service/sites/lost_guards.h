@@ -5,8 +5,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
-#include <vector>
 
 #include "service/sites/site_memory.h"
 #include "service/table/routing_table.h"
@@ -20,9 +21,10 @@ struct LostGuards {
     friend bool operator==(const LostGuards&, const LostGuards&) = default;
 };
 
-/// Closes the routes that are less protected than in `served`, unless `set` has changed those
-/// guards at or after `since`. Returns the sites that it has closed, sorted.
-std::vector<std::string> close_weakened(RoutingTable& table, const RoutingTable& served,
-                                        std::int64_t since, const SiteMemory& changes);
+/// Returns the routes of `table` that are less protected than in `served`, each with its sites. A
+/// guard that `set` has changed at or after `since` does not count.
+[[nodiscard]] std::map<const Route*, std::set<std::string>> find_weakened(
+    const RoutingTable& table, const RoutingTable& served, std::int64_t since,
+    const SiteMemory& changes);
 
 }  // namespace scrimp::service

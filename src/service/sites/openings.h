@@ -35,7 +35,7 @@ struct Opening {
 
 class OpeningWatch {
   public:
-    /// Compares the table with the one before it. `closed` is Registry::guarded_closed(). A guard
+    /// Compares the table with the one before it. `closed` is RoutingPlan::closed_guards. A guard
     /// that goes while its site is closed is reported when the site is served again.
     [[nodiscard]] std::vector<Opening> handle_table(std::span<const Route> routes,
                                                     std::vector<Application> closed,

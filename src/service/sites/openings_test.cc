@@ -32,8 +32,8 @@ class Openings : public testing::Test {
         const Registry& registry = cluster_.registry;
         Texts texts;
         for (const Opening& each :
-             watch_.handle_table(registry.table().routes, registry.guarded_closed(),
-                                 registry.backends(), changes_)) {
+             watch_.handle_table(registry.table().routes, registry.plan().closed_guards,
+                                 registry.members().views(), changes_)) {
             texts.push_back(opening_text(each));
         }
         return texts;

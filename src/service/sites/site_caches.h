@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "service/table/routing_table.h"
-#include "service/upstreams/upstream_history.h"
+#include "service/upstreams/upstream_health.h"
 
 namespace scrimp::service {
 
@@ -73,18 +73,6 @@ using CacheRecords = std::map<Application, CacheRecord>;
 
 /// Returns an epoch that no program can guess, from a random number of up to 52 bits.
 [[nodiscard]] std::uint64_t random_epoch(std::uint64_t random);
-
-enum class TargetHealth : std::uint8_t {
-    Healthy,
-    Unproven,  ///< It is starting, or it is too slow for its checks but still responds.
-    Silent,    ///< It times out, or its node is stopping. Neither shows that it has restarted.
-    Failing,
-    TakenOut,
-};
-
-/// What the balancer's own visits show about a target of a cached site (admin/reach/visit_watch.h).
-enum class VisitFinding : std::uint8_t { Slow, Hangs, Fails };
-using VisitFindings = std::map<InstanceKey, VisitFinding>;
 
 /// One application of one backend.
 struct CacheCandidate {

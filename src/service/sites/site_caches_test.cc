@@ -5,7 +5,9 @@
 #include "service/application/access_control.h"
 #include "service/queries/list_fixture_test.h"
 #include "service/queries/purge.h"
+#include "service/routing/operator_commands.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "service/sites/cache_records.h"
 
 namespace scrimp::service {
@@ -53,13 +55,16 @@ class CachedBlog : public testing::Test {
         OutlierFindings findings;
         if (!reason.empty())
             findings[first_] = {{Availability::Unavailable, std::string(reason)}, "kept"};
-        registry_->set_outliers(now_, findings);
+        registry_->update(
+            now_, [&](RoutingFacts& facts) { return facts.health.history.set_outliers(findings); });
         return copies();
     }
 
     std::string visit(std::optional<VisitFinding> finding) {
-        registry_->set_visit_findings(
-            now_, finding ? VisitFindings{{first_, *finding}} : VisitFindings());
+        registry_->update(now_, [&](RoutingFacts& facts) {
+            return facts.health.set_visits(finding ? VisitFindings{{first_, *finding}}
+                                                   : VisitFindings());
+        });
         return copies();
     }
 
@@ -152,9 +157,9 @@ TEST_F(CachedBlog, stays_with_its_failing_standby_until_the_primary_is_healthy) 
 }
 
 TEST_F(CachedBlog, loses_its_copies_unless_a_pinned_configuration_uses_them) {
-    registry_->keep_caches(now_, {epoch_});
+    keep_caches(*registry_, now_, {epoch_});
     EXPECT_EQ(copies(), "kept");
-    registry_->keep_caches(now_, {epoch_ - 1});
+    keep_caches(*registry_, now_, {epoch_ - 1});
     EXPECT_EQ(copies(), "new");
 }
 
@@ -182,7 +187,8 @@ TEST_F(CachedBlog, gets_new_copies_when_a_backend_joins_or_is_drained_but_not_wh
 }
 
 TEST_F(CachedBlog, gets_new_copies_at_each_switch_between_a_primary_and_its_standby) {
-    registry_->set_rotation(now_, {.failback_delay = {}});
+    registry_->configure(
+        now_, [&](RoutingSettings& settings) { settings.rotation = {.failback_delay = {}}; });
     EXPECT_EQ(
         announce({blog(8080, {.standby = true, .cache = true, .shared_data = true})}, {}, "b2"),
         "kept");
@@ -205,7 +211,7 @@ TEST_F(CachedBlog, loses_its_copies_if_it_gets_a_guard_while_it_is_offline) {
     ASSERT_EQ(lose(), "kept, offline");
     RoutingPolicy guarding = policy_;
     refuse_everybody(guarding.overrides[blog().name.folded()].said);
-    registry_->set_policy(now_, guarding);
+    registry_->configure(now_, [&](RoutingSettings& settings) { settings.policy = guarding; });
     EXPECT_EQ(copies(), "none");
 }
 
@@ -217,7 +223,8 @@ TEST_F(CachedBlog, loses_its_copies_if_set_adds_a_guard_while_it_is_offline) {
                               .is_inner = true,
                               .writer = "w",
                               .version = 1};
-    registry_->handle_own_changes(now_, {&change, 1});
+    registry_->update(now_,
+                      [&](RoutingFacts& facts) { return facts.ledger.sites.merge({&change, 1}); });
     EXPECT_EQ(copies(), "none");
 }
 
@@ -233,7 +240,8 @@ TEST_F(CachedBlog, serves_no_copies_during_a_maintenance_or_after_its_removal) {
 TEST_F(CachedBlog, keeps_its_offline_copies_across_a_restart_of_the_balancer) {
     ASSERT_EQ(lose(), "kept, offline");
     RoutingMemory memory;
-    ASSERT_TRUE(parse_snapshot(render_snapshot({}, registry_->memory()), &memory));
+    ASSERT_TRUE(parse_snapshot(
+        render_snapshot({}, routing_memory(registry_->facts(), registry_->table())), &memory));
     registry_ = std::make_unique<Registry>(std::vector<std::uint16_t>(), policy_);
     registry_->handle_clock(now_, 1'800'000'060);
     registry_->restore(now_, {}, memory, 1'800'000'030);
@@ -244,10 +252,10 @@ TEST_F(CachedBlog, keeps_its_offline_copies_across_a_restart_of_the_balancer) {
 
 TEST_F(CachedBlog, is_purged_only_by_a_member_that_may_announce_it) {
     const std::string domain = blog().domains.front().text();
-    EXPECT_EQ(registry_->purge(now_, domain, "stranger"), 0U);
-    EXPECT_EQ(registry_->purge(now_, "other.example", "b1"), 0U);
+    EXPECT_EQ(purge_caches(*registry_, now_, domain, "stranger"), 0U);
+    EXPECT_EQ(purge_caches(*registry_, now_, "other.example", "b1"), 0U);
     EXPECT_EQ(copies(), "kept");
-    EXPECT_EQ(registry_->purge(now_, domain, "b1"), 1U);
+    EXPECT_EQ(purge_caches(*registry_, now_, domain, "b1"), 1U);
     EXPECT_EQ(copies(), "new");
 }
 

@@ -121,15 +121,18 @@ class SiteMemory {
         std::optional<std::int64_t> catches_up_since{};
         /// The members that an operator has given up, and the Unix times until which that counts.
         std::map<std::string, std::int64_t> forgotten{};
-        std::function<bool(const std::string& member)> is_member;
+        std::function<bool(const std::string& member)> is_member{};
         /// Whether the member lives and would announce the application if it still served it.
-        std::function<bool(const std::string& member, const Application&)> would_announce;
+        std::function<bool(const std::string& member, const Application&)> would_announce{};
         /// Whether the balancer's own rule for this folded name has a guard.
-        std::function<bool(const std::string& name)> guards_name;
+        std::function<bool(const std::string& name)> guards_name{};
         std::function<bool(const Application&)> guards_site{};  ///< Likewise for any such rule.
     };
 
-    using HasPlace = std::function<bool(const std::string& member, const Application& site)>;
+    struct AnnouncedRule {
+        Announced announcer;
+        RuleRecord rule;
+    };
 
     /// Returns true if any change was new. While is_full(), changes of further options are ignored,
     /// unless they set a guard.
@@ -142,8 +145,8 @@ class SiteMemory {
     void add(const SiteRecord& record);
     /// Call before a table is built: finds what living members have taken up or withdrawn.
     void update(const Present& present);
-    /// Call afterwards: records the rules of applications that have their sites in the table.
-    void record_rules(const Present& present, const HasPlace& has_place);
+    /// Call afterwards, with the rules of applications that have their sites in the table.
+    void record_rules(const Present& present, std::vector<AnnouncedRule> rules);
     /// Call while a rule of this vacant site protects a backend on another path or domain.
     void postpone_expiry(std::int64_t now, const SiteKey& site);
     /// Ends the sites, rules and changes of `subject` (is_called()) that no living member has.
@@ -194,5 +197,10 @@ class SiteMemory {
     std::uint64_t changes_hash_ = 0;
     std::uint64_t revision_ = 0;
 };
+
+/// Returns the rules to record for one application, without those that its path inherits.
+/// `has_named_rule` is true if the balancer's own rule for the application's name has a guard.
+[[nodiscard]] std::vector<RuleRecord> own_rules(const SiteMemory::Announced& announced,
+                                                bool has_named_rule);
 
 }  // namespace scrimp::service

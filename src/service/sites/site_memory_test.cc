@@ -17,7 +17,10 @@ void hear_b2(SiteMemory& memory, const Application& application, bool is_current
         .would_announce = [](const std::string&, const Application&) { return false; },
         .guards_name = [](const std::string&) { return false; }};
     memory.update(present);
-    memory.record_rules(present, [](const std::string&, const Application&) { return true; });
+    std::vector<SiteMemory::AnnouncedRule> rules;
+    for (RuleRecord& rule : own_rules(present.announced.front(), false))
+        rules.push_back({present.announced.front(), std::move(rule)});
+    memory.record_rules(present, std::move(rules));
 }
 
 TEST(SiteMemory, takes_no_remembered_announcement_for_newer_than_the_record_of_a_peer) {

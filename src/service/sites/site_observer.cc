@@ -348,6 +348,17 @@ std::vector<RuleRecord> rules_of(const Application& application, bool is_unreada
     return rules;
 }
 
+std::vector<RuleRecord> own_rules(const Announcer& announced, bool has_named_rule) {
+    const Application& application = *announced.application;
+    std::vector<RuleRecord> rules = rules_of(application, announced.is_unreadable);
+    std::erase_if(rules, [&](const auto& rule) { return inherits_rule(announced, rule.key); });
+    if (!has_named_rule) return rules;
+    const std::string key = std::string(named_rule_prefix) + application.name.folded();
+    for (Application& site : split_by_site(place_with(application)))
+        rules.push_back({std::move(site), key});
+    return rules;
+}
+
 void SiteMemory::add(const SiteRecord& record) {
     for (Application& single : split_by_site(record.application)) {
         std::optional<SiteRecord>& known = sites_[SiteKey::first_of(single)].vacancy;
@@ -403,23 +414,13 @@ void SiteMemory::update(const Present& present) {
     settle();
 }
 
-void SiteMemory::record_rules(const Present& present, const HasPlace& has_place) {
+void SiteMemory::record_rules(const Present& present, std::vector<AnnouncedRule> rules) {
     std::set<std::tuple<const std::string*, SiteKey, std::string>> recorded;
-    for (const Announcer& announced : present.announced) {
-        const Application& application = *announced.application;
-        std::vector<RuleRecord> rules = rules_of(application, announced.is_unreadable);
-        std::erase_if(rules, [&](const auto& rule) { return inherits_rule(announced, rule.key); });
-        if (const std::string name = application.name.folded(); present.guards_name(name)) {
-            for (Application& site : split_by_site(place_with(application)))
-                rules.push_back({std::move(site), std::string(named_rule_prefix) + name});
-        }
-        for (RuleRecord& rule : rules) {
-            const SiteKey site = SiteKey::first_of(rule.application);
-            // Of several instances on one member, only the first counts.
-            if (has_place(*announced.member, rule.application) &&
-                recorded.emplace(announced.member, site, rule.key).second)
-                record_announced_rule(present, announced, std::move(rule), sites_[site]);
-        }
+    for (auto& [announcer, rule] : rules) {
+        const SiteKey site = SiteKey::first_of(rule.application);
+        // Of several instances on one member, only the first counts.
+        if (recorded.emplace(announcer.member, site, rule.key).second)
+            record_announced_rule(present, announcer, std::move(rule), sites_[site]);
     }
     // Other backends may depend on the new rules.
     if (std::ranges::any_of(std::views::values(sites_), &SiteState::has_news)) update(present);

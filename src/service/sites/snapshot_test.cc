@@ -6,6 +6,7 @@
 
 #include "service/queries/list_fixture_test.h"
 #include "service/routing/registry.h"
+#include "service/routing/stored_routing.h"
 #include "text/json.h"
 
 namespace scrimp::service {
@@ -88,7 +89,7 @@ TEST(Snapshot, has_who_held_a_domain_hold_it_after_a_restart) {
     ASSERT_EQ(registry.table().routes.size(), 1u);
     EXPECT_EQ(registry.table().routes[0].upstreams[0].endpoint.text(), "10.0.0.9:8080");
     members[1].waiting.clear();
-    registry.note_waiting(members);
+    note_waiting(registry.facts(), registry.table(), members);
     EXPECT_EQ(members[0].waiting, std::vector<std::string>{});
     EXPECT_EQ(members[1].waiting, std::vector<std::string>{"market"});
 }

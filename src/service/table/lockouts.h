@@ -29,7 +29,7 @@ namespace scrimp::service {
 /// The routing table that a proxy serves, and what the table itself does not say.
 struct ServedSites {
     std::shared_ptr<const RoutingTable> table{};
-    std::vector<Application> guarded_closed{};  ///< See Registry::guarded_closed().
+    std::vector<Application> guarded_closed{};  ///< See RoutingPlan::closed_guards.
     /// The recorded_targets() of a stored table, whose routes have no upstreams.
     std::set<std::pair<std::string, std::string>> recorded_targets{};
 };

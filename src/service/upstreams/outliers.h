@@ -69,7 +69,7 @@ class Outliers {
   public:
     /// Without ejection, outliers are reported and keep their traffic.
     void set_ejection(Instant now, bool is_on);
-    /// Takes Registry::statuses().
+    /// Takes RoutingPlan::upstreams.
     void set_upstreams(Instant now, std::span<const UpstreamStatus> statuses);
     void handle_requests(Instant now, const InstanceKey& instance, const RequestOutcomes& outcomes);
     void handle_probed(Instant now, const ProbeUpstream& probe,
@@ -83,7 +83,7 @@ class Outliers {
     [[nodiscard]] std::optional<ProbeUpstream> poll_action() { return probes_.take(); }
     [[nodiscard]] Instant next_deadline() const;
 
-    /// For Registry::set_outliers().
+    /// For UpstreamHistory::set_outliers().
     [[nodiscard]] const OutlierFindings& findings() const { return findings_; }
 
   private:

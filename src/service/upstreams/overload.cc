@@ -34,13 +34,6 @@ void SlowUpstreams::begin_table(Instant now) {
     std::erase_if(responsive_until_, [now](const auto& each) { return each.second <= now; });
 }
 
-Instant SlowUpstreams::slow_until(Instant now, const InstanceKey& instance) {
-    const auto found = responsive_until_.find(instance);
-    const Instant until = found == responsive_until_.end() ? now : found->second;
-    timed_out_[instance] = until > now;
-    return until;
-}
-
 std::vector<ProbeUpstream> overload_probes(std::span<const UpstreamStatus> statuses) {
     if (std::ranges::none_of(statuses, has_timed_out, &UpstreamStatus::condition)) return {};
     struct Counts {

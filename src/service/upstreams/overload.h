@@ -31,10 +31,17 @@ class SlowUpstreams {
     bool handle_response(Instant now, const InstanceKey& instance, bool is_sparse);
     /// Call before each table.
     void begin_table(Instant now);
-    /// Call for each upstream that has_timed_out(). Returns the time until which it counts as slow.
-    [[nodiscard]] Instant slow_until(Instant now, const InstanceKey& instance);
+    /// Call then for each upstream that has_timed_out(). Returns keeps().
+    bool note_timeout(const InstanceKey& instance) {
+        return timed_out_[instance] = responsive_until_.contains(instance);
+    }
+    /// Returns true if the upstream stays in rotation although its checks time out.
     [[nodiscard]] bool keeps(const InstanceKey& instance) const {
         return timed_out_.contains(instance) && timed_out_.at(instance);
+    }
+    /// Requires keeps().
+    [[nodiscard]] Instant kept_until(const InstanceKey& instance) const {
+        return responsive_until_.at(instance);
     }
 
   private:

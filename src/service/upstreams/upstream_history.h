@@ -26,9 +26,10 @@
 
 #include "base/endpoint.h"
 #include "base/time.h"
-#include "service/application/announced_backend.h"
 #include "service/application/conditions.h"
 #include "service/application/metadata.h"
+#include "service/members/announced_backend.h"
+#include "service/members/refusal.h"
 #include "service/table/routing_table.h"
 
 namespace scrimp::service {
@@ -191,8 +192,7 @@ class UpstreamHistory {
 /// One backend of one route, whether it gets traffic or not. A backend whose application has no
 /// route has one status, too.
 struct UpstreamStatus {
-    /// As the backend announces it. Never null. Valid until the next call to the registry, like
-    /// `routed`.
+    /// As the backend announces it. Never null. The pointers are valid as long as the plan.
     const Application* application = nullptr;
     const Application* routed = nullptr;  ///< As it is routed; null if it has no route.
     std::string member_name{};            ///< Escaped where it is not printable ASCII.
@@ -210,6 +210,8 @@ struct UpstreamStatus {
     bool is_reserve = false;        ///< See Fitness::is_reserve.
     std::string missing_standby{};  ///< The member that was the application's standby, and is gone.
     bool awaits_failback = false;   ///< The application's standby may have newer data.
+    /// Of this application, or else of the member's whole announcement. Null if there is none.
+    const Refusal* refusal = nullptr;
 
     [[nodiscard]] const Application& shown() const { return routed ? *routed : *application; }
 };
