@@ -6,6 +6,7 @@
 
 #include "app/balancer/start_facts.h"
 #include "app/engines/engines.h"
+#include "runtime/host/state_layout.h"
 
 namespace scrimp::app {
 
@@ -23,7 +24,7 @@ Result<std::unique_ptr<Balancer>> Balancer::open(
     auto history = std::make_unique<ConfigHistory>(
         files, config.state_dir.empty() || rollout.target_path.empty()
                    ? ""
-                   : config.state_dir + "/history");
+                   : runtime::state::generations.path(config.state_dir));
     if (const auto loaded = history->load(); !loaded) {
         runtime::log_warning("configurations are not kept for a rollback: " +
                              loaded.error().message);

@@ -12,10 +12,10 @@
 #include "app/balancer/proxy_driver.h"
 #include "app/config/container_file.h"
 #include "app/state/config_history.h"
-#include "app/state/state_files.h"
 #include "problems/proxy_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "service/routing/registry.h"
 #include "service/table/guard_record.h"
@@ -56,8 +56,6 @@ constexpr Duration unused_targets_interval = std::chrono::minutes{1};
 constexpr Duration remaining_connections_timeout = std::chrono::minutes{2};
 /// A sweep that cannot even list the connections is reported for this long.
 constexpr Duration failed_sweep_timeout = std::chrono::minutes{10};
-/// Room for a million open connections.
-constexpr std::size_t lockout_file_bytes_max = std::size_t{16} << 20;
 
 struct LockoutFile {
     std::uint32_t version = 1;
@@ -114,8 +112,7 @@ LockoutDriver::LockoutDriver(boost::asio::io_context& loop, runtime::FileThread&
       has_proxy_(!config.load_balancer_config.generator_target.empty()),
       sweep_timer_(loop, [this](Instant) { sweep_next(); }),
       unused_timer_(loop, [this](Instant) { forget_unused_targets(); }) {
-    if (!config.state_dir.empty())
-        path_ = state_file_path(config.state_dir, config.state_name(), "lockouts.json");
+    path_ = runtime::state::lockouts.path(config.state_dir, config.state_name());
 }
 
 void LockoutDriver::begin(std::string_view guard_record) {
@@ -125,10 +122,8 @@ void LockoutDriver::begin(std::string_view guard_record) {
     const auto parse = [](std::string_view text, std::size_t*) {
         return parse_struct<LockoutFile>(text);
     };
-    LockoutFile file =
-        runtime::load_stored<LockoutFile>(path_, lockout_file_bytes_max,
-                                          "connections from before a lockout may stay open", parse)
-            .value.value_or(empty);
+    LockoutFile file = runtime::load_stored<LockoutFile>(runtime::state::lockouts, path_, parse)
+                           .value.value_or(empty);
     if (file.boot != boot_) file = empty;
     saved_ = json_text(struct_json(file));
     const service::ServedSites nothing{.table = std::make_shared<service::RoutingTable>()};

@@ -11,6 +11,7 @@
 #include "providers/providers.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "service/sites/snapshot.h"
 #include "wire/packet.h"
@@ -22,7 +23,7 @@ constexpr std::string_view accepted = "accepted\n";
 constexpr std::string_view refused = "refused\n";
 
 std::string answer_path(const Config& config) {
-    return state_file_path(config.state_dir, config.state_name(), "public-members");
+    return runtime::state::public_members.path(config.state_dir, config.state_name());
 }
 
 runtime::Stored<bool> read_public_answer(const Config& config) {
@@ -30,7 +31,8 @@ runtime::Stored<bool> read_public_answer(const Config& config) {
         if (text != accepted && text != refused) return fail("it has no known answer");
         return text == accepted;
     };
-    auto stored = runtime::read_stored<bool>(answer_path(config), accepted.size(), parse);
+    auto stored =
+        runtime::read_stored<bool>(runtime::state::public_members, answer_path(config), parse);
     if (stored.state == runtime::FileState::Missing &&
         was_recorded(config.state_dir, config.state_name(), answer_path(config)))
         stored.fault = answer_path(config) + " was deleted";
@@ -40,8 +42,8 @@ runtime::Stored<bool> read_public_answer(const Config& config) {
 bool remembers_public_members(const Config& config) {
     const auto members =
         runtime::read_stored<std::vector<service::SnapshotMember>>(
-            state_file_path(config.state_dir, config.state_name(), "members.json"),
-            service::memory_bytes_max,
+            runtime::state::members,
+            runtime::state::members.path(config.state_dir, config.state_name()),
             [](std::string_view text, std::size_t*) { return service::parse_snapshot(text); })
             .value;
     const std::vector<Network> internal = private_networks();
@@ -65,8 +67,8 @@ void decide_public_members(Config& config) {
     const bool accepts = accepts_public_members(config);
     if (accepts) config.gossip.plaintext_networks.clear();
     if (config.state_dir.empty()) return;
-    if (const std::string fault = read_public_answer(config).fault; !fault.empty())
-        runtime::log_warning(fault + "; unencrypted gossip from public networks is rejected");
+    runtime::report_loss(runtime::state::public_members, answer_path(config),
+                         read_public_answer(config));
     auto written = make_state_directory(config.state_dir);
     if (written) written = runtime::replace_file(answer_path(config), accepts ? accepted : refused);
     if (!written && accepts) runtime::log_warning("memory: " + written.error().message);

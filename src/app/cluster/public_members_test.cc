@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "app/state/state_files.h"
 #include "base/scratch_directory_test.h"
 #include "runtime/host/files.h"
+#include "runtime/host/state_layout.h"
 #include "service/sites/snapshot.h"
 
 namespace scrimp::app {
@@ -24,7 +24,7 @@ class PublicMembers : public testing::Test {
         const std::string text = service::render_snapshot(
             {{.member_name = "b1", .endpoint = *parse_ip(address, 9999), .metadata = {}}});
         ASSERT_TRUE(runtime::replace_file(
-            state_file_path(config_.state_dir, config_.node_name, "members.json"), text));
+            runtime::state::members.path(config_.state_dir, config_.node_name), text));
     }
     /// Whether public members are accepted after a start.
     [[nodiscard]] bool start(const std::vector<Network>& allowed = {}) const {

@@ -9,21 +9,17 @@
 
 #include "base/strings.h"
 #include "runtime/host/files.h"
+#include "runtime/host/state_layout.h"
 
 namespace scrimp::app {
 namespace {
 
 constexpr const char* made_name_variable = "SCRIMPLB_MADE_NAME";
-constexpr std::size_t made_name_file_bytes_max = 600;
 /// That of a member. The host's name is cut for it.
 constexpr std::size_t made_name_chars_max = 255;
 constexpr std::size_t name_end_chars = 5;
 /// Without vowels no word comes about, and no digit looks like a letter.
 constexpr std::string_view name_end_alphabet = "bcdfghjkmnpqrstvwxz2456789";
-
-std::string made_name_path(const std::string& state_dir) {
-    return state_dir + "/node-name";
-}
 
 /// FNV-1a.
 std::uint64_t fnv_hash_of(std::string_view text) {
@@ -54,8 +50,8 @@ runtime::Stored<std::string> read_made_name(const std::string& state_dir,
         if (trimmed(text).find(' ') == std::string_view::npos) return fail("it has no name");
         return made_name_in(text, host_name);
     };
-    return runtime::read_stored<std::string>(state_dir.empty() ? "" : made_name_path(state_dir),
-                                             made_name_file_bytes_max, parse);
+    return runtime::read_stored<std::string>(runtime::state::node_name,
+                                             runtime::state::node_name.path(state_dir), parse);
 }
 
 std::string make_name(const std::string& host_name, const std::string& current,
@@ -81,11 +77,11 @@ Result<void> keep_made_name(const std::string& state_dir, const std::string& hos
     const std::string text = host_name + " " + name;
     setenv(made_name_variable, text.c_str(), 1);
     if (state_dir.empty()) return {};
-    return runtime::replace_file(made_name_path(state_dir), text + "\n");
+    return runtime::replace_file(runtime::state::node_name.path(state_dir), text + "\n");
 }
 
 Result<void> remove_made_name(const std::string& state_dir) {
-    const std::string path = made_name_path(state_dir);
+    const std::string path = runtime::state::node_name.path(state_dir);
     std::error_code error;
     if (!state_dir.empty()) std::filesystem::remove(path, error);
     return error ? fail("cannot remove " + path + ": " + error.message()) : Result<void>();

@@ -10,6 +10,7 @@
 #include "proxy/generator/generator.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "runtime/keys/signing_key.h"
 #include "runtime/loop/kernel_random.h"
@@ -30,12 +31,11 @@ constexpr std::int64_t sleep_seconds_max = 600;
 /// With time to report the outcome.
 constexpr Duration step_longest = std::chrono::seconds{
     15 + std::max(service::records_seconds_max, service::order_step_seconds_max)};
-constexpr std::size_t ledger_bytes_max = std::size_t{16} << 20;
 constexpr std::size_t result_bytes_max = 2 * chain_bytes_max;
 
 service::OrderLedger read_ledger(const std::string& path, const service::Authority& authority) {
     auto stored = runtime::load_stored<service::OrderLedger>(
-        path, ledger_bytes_max, "earlier orders are unknown",
+        runtime::state::acme_ledger, path,
         [](std::string_view text, std::size_t*) { return service::parse_ledger(text); });
     if (stored.fault.empty()) return std::move(stored.value).value_or(service::OrderLedger());
     const std::string reason = path + " cannot be read, so earlier orders are unknown";
@@ -68,7 +68,7 @@ service::Authority authority_of(const Config& config) {
     return {.directory = given.directory,
             .email = given.email,
             .ca_file = given.authority_path,
-            .account_key_path = config.state_dir + "/acme-account.key",
+            .account_key_path = runtime::state::acme_account.path(config.state_dir),
             .is_public = given.authority_path.empty() &&
                          service::is_public_name(rest.substr(0, rest.find_first_of(":/"))),
             .profile = given.profile,
@@ -84,7 +84,7 @@ OrderDriver::OrderDriver(boost::asio::io_context& loop, runtime::FileThread& fil
       certificates_(certificates),
       budget_(budget),
       challenges_(std::move(challenges)),
-      ledger_path_(config.state_dir + "/acme.json"),
+      ledger_path_(runtime::state::acme_ledger.path(config.state_dir)),
       http_port_(config.load_balancer_config.render.http_port),
       orders_(runtime::unix_seconds(), authority_of(config),
               read_ledger(ledger_path_, authority_of(config)), runtime::kernel_seed(),

@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/monitor/history_files.h"
-#include "app/state/state_files.h"
+#include "runtime/host/state_layout.h"
 #include "service/queries/deployment_notice.h"
 
 namespace scrimp::app {
@@ -43,7 +43,7 @@ HistoryDriver::HistoryDriver(boost::asio::io_context& loop, const AdminSources& 
       timer_(loop, [this](Instant now) { sample(now); }) {
     const Config& config = sources.live.config();
     if (!config.state_dir.empty())
-        folder_ = state_file_path(config.state_dir, config.state_name(), "uptime");
+        folder_ = runtime::state::uptime.path(config.state_dir, config.state_name());
     calls.serve(service::deployed_topic, [this](const std::string& from, const Json& body,
                                                 const auto&) { handle_deployment(from, body); });
     touch();

@@ -5,12 +5,12 @@
 
 #include "base/ascii.h"
 #include "runtime/host/files.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 
 namespace scrimp::app {
 namespace {
 
-constexpr std::size_t hour_file_bytes_max = std::size_t{4} << 20;
 /// The history must not use the last space that the node's other files need.
 constexpr std::uintmax_t history_free_bytes_min = std::uintmax_t{1} << 20;
 
@@ -24,7 +24,7 @@ runtime::Stored<admin::HourRecord> read_hour(const std::string& folder, std::int
         if (!text.ends_with('\n')) ++*cut;
         return admin::parse_hour(text);
     };
-    return runtime::read_stored<admin::HourRecord>(hour_path(folder, hour), hour_file_bytes_max,
+    return runtime::read_stored<admin::HourRecord>(runtime::state::uptime, hour_path(folder, hour),
                                                    parse);
 }
 

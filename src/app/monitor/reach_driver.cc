@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "app/https/order_driver.h"
-#include "app/state/state_files.h"
 #include "problems/proxy_kinds.h"
 #include "providers/addresses.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "service/routing/registry.h"
 #include "text/json_writer.h"
@@ -24,7 +24,6 @@ constexpr Duration reach_response_timeout = std::chrono::milliseconds{1500};
 constexpr Duration reach_fetch_timeout = std::chrono::seconds{30};
 constexpr Duration probe_call_timeout = std::chrono::seconds{10};
 constexpr int visits_per_round = 5;
-constexpr std::size_t baseline_bytes_max = std::size_t{16} << 20;
 
 std::set<std::string> interface_addresses() {
     std::set<std::string> own{"127.0.0.1", "::1"};
@@ -38,19 +37,15 @@ std::set<std::string> interface_addresses() {
 
 ReachDriver::ReachDriver(const Parts& parts)
     : parts_(parts),
-      path_(
-          parts.config.state_dir.empty()
-              ? ""
-              : state_file_path(parts.config.state_dir, parts.config.state_name(), "checks.json")),
+      path_(runtime::state::checks.path(parts.config.state_dir, parts.config.state_name())),
       watch_(parts.config.node_name, parts.config.load_balancer_config.render, baseline_),
       timer_(parts.router.loop(), [this](Instant now) { begin_round(now); }),
       response_timer_(parts.router.loop(), [this](Instant) { respond(); }) {
     const auto restore = [this](std::string_view text, std::size_t*) {
         return baseline_.restore(runtime::now(), text);
     };
-    if (const auto stored = runtime::inspect_stored(path_, baseline_bytes_max, restore);
-        !stored.fault.empty())
-        runtime::log_warning(stored.fault + "; the results of earlier checks are not used");
+    runtime::report_loss(runtime::state::checks, path_,
+                         runtime::inspect_stored(runtime::state::checks, path_, restore));
     parts_.router.get_later("/v1/checks",
                             [this](const auto&, const auto& reply) { handle_request(reply); });
 }

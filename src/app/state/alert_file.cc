@@ -3,17 +3,15 @@
 #include <utility>
 #include <vector>
 
-#include "app/state/state_files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::app {
 namespace {
-
-constexpr std::size_t alert_file_bytes_max = std::size_t{16} << 20;
 
 struct StoredAlerts {
     struct Entry {
@@ -41,14 +39,11 @@ void visit_fields(StructFields& json, StoredAlerts& stored) {
 
 AlertFile::AlertFile(runtime::FileThread& files, const std::string& directory,
                      const std::string& node_name)
-    : files_(files),
-      path_(directory.empty() ? "" : state_file_path(directory, node_name, "alerts.json")) {
+    : files_(files), path_(runtime::state::alerts.path(directory, node_name)) {
     const auto parse = [](std::string_view text, std::size_t*) {
         return parse_struct<StoredAlerts>(text);
     };
-    const auto loaded = runtime::read_stored<StoredAlerts>(path_, alert_file_bytes_max, parse);
-    if (!loaded.fault.empty())
-        runtime::log_warning(loaded.fault + "; the end of an outage may not be reported");
+    const auto loaded = runtime::load_stored<StoredAlerts>(runtime::state::alerts, path_, parse);
     if (!loaded.value) return;
     for (const auto& [key, is_degraded] : loaded.value->open) state_.open[key] = is_degraded;
     state_.failure = loaded.value->failure;

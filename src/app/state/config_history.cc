@@ -12,6 +12,7 @@
 #include "proxy/generator/stored_text.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
@@ -40,11 +41,9 @@ void visit_fields(StructFields& json, HistoryIndex& index) {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t index_bytes_max = std::size_t{64} * 1024;
 constexpr std::size_t generation_name_bytes_max = 64;
 constexpr std::string_view text_ending = ".conf";
 constexpr std::string_view guards_ending = ".guards.json";
-constexpr std::size_t guards_bytes_max = std::size_t{32} << 20;
 /// For files that are still being written.
 constexpr std::string_view part_endings[] = {".conf.new", ".guards.json.new"};
 
@@ -69,7 +68,7 @@ Result<std::string> read_guards(const std::string& directory, const Generation& 
         if (text.empty()) return fail("it is empty");
         return std::string(text);
     };
-    auto guards = runtime::read_stored<std::string>(path, guards_bytes_max, parse);
+    auto guards = runtime::read_stored<std::string>(runtime::state::generations, path, parse);
     if (!guards.fault.empty()) return fail(guards.fault);
     return std::move(guards.value).value_or("");
 }
@@ -84,8 +83,9 @@ Result<std::string> read_generation_text(const std::string& directory,
             return fail("it was modified after it was written");
         return std::string(text);
     };
-    auto text =
-        runtime::read_stored<std::string>(path, generation.bytes + generations_bytes_max, parse);
+    auto text = runtime::read_stored<std::string>(
+        runtime::state::generations.with_limit(generation.bytes + generations_bytes_max), path,
+        parse);
     if (text.value) return *std::move(text.value);
     return fail(text.fault.empty() ? "the text of generation " + generation.name + " is gone"
                                    : text.fault);
@@ -165,7 +165,7 @@ Result<void> ConfigHistory::load() {
     remove_parts(directory_);
     const std::string path = directory_ + "/index.json";
     auto stored = runtime::read_stored<HistoryIndex>(
-        path, index_bytes_max,
+        runtime::state::history_index, path,
         [](std::string_view text, std::size_t*) { return parse_struct<HistoryIndex>(text); });
     HistoryIndex index =
         stored.value ? *std::move(stored.value) : HistoryIndex{generations_on_disk(directory_), ""};

@@ -12,6 +12,7 @@
 #include "app/state/state_directory.h"
 #include "app/state/state_files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 
 namespace scrimp::app {
@@ -39,7 +40,7 @@ std::optional<FormerState> find_former_state(const std::string& directory, const
         if (!path.ends_with(snapshot_ending) || std::filesystem::path(path) == own) continue;
         FormerState former{path};
         (void)runtime::inspect_stored(
-            path, service::memory_bytes_max, [&former](std::string_view text, std::size_t*) {
+            runtime::state::members, path, [&former](std::string_view text, std::size_t*) {
                 return service::parse_snapshot(text, &former.routing, &former.stamp)
                     .map([](const auto&) {});
             });
@@ -56,7 +57,7 @@ std::optional<FormerState> find_former_state(const std::string& directory, const
 
 bool adopt_former_guards(const std::string& directory, const std::string& node_name,
                          std::int64_t written_at, service::RoutingMemory& routing) {
-    const std::string own = state_file_path(directory, node_name, snapshot_ending.substr(1));
+    const std::string own = runtime::state::members.path(directory, node_name);
     std::optional<FormerState> former = find_former_state(directory, own, written_at);
     if (!former) return false;
     runtime::log_info("restoring the guards from " + former->path +

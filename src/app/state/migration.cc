@@ -5,6 +5,7 @@
 
 #include "app/state/state_directory.h"
 #include "runtime/host/files.h"
+#include "runtime/host/state_layout.h"
 #include "service/application/access_control.h"
 #include "service/sites/site_records.h"
 #include "service/sites/snapshot.h"
@@ -53,9 +54,9 @@ std::optional<std::string> migrated_snapshot(std::string_view text) {
 Result<void> migrate_state(const std::string& directory, const std::string& node_name) {
     if (directory.empty()) return {};
     // Earlier releases let everybody read some files that contain password hashes.
-    for (const auto& paths :
-         {rewritten_state_files(directory, node_name), paths_in_folder(directory + "/history"),
-          paths_in_folder(directory + "/obtained")}) {
+    for (const auto& paths : {rewritten_state_files(directory, node_name),
+                              paths_in_folder(runtime::state::generations.path(directory)),
+                              paths_in_folder(runtime::state::certificates.path(directory))}) {
         for (const std::string& path : paths) runtime::restrict_file(path);
     }
     // The node also reads the files of its former names.

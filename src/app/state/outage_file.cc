@@ -2,16 +2,14 @@
 
 #include <algorithm>
 
-#include "app/state/state_files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
 namespace {
-
-constexpr std::size_t outage_file_bytes_max = 1024;
 
 struct StoredOutage {
     std::int64_t version = 1;
@@ -30,15 +28,13 @@ void visit_fields(StructFields& json, StoredOutage& stored) {
 
 OutageFile::OutageFile(runtime::FileThread& files, const std::string& directory,
                        const std::string& node_name)
-    : files_(files),
-      path_(directory.empty() ? "" : state_file_path(directory, node_name, "outage.json")) {}
+    : files_(files), path_(runtime::state::outage.path(directory, node_name)) {}
 
 admin::OutageStatus OutageFile::load() const {
     const auto parse = [](std::string_view text, std::size_t*) {
         return parse_struct<StoredOutage>(text);
     };
-    const auto loaded = runtime::read_stored<StoredOutage>(path_, outage_file_bytes_max, parse);
-    if (!loaded.fault.empty()) runtime::log_warning(loaded.fault + "; an alert may be repeated");
+    const auto loaded = runtime::load_stored<StoredOutage>(runtime::state::outage, path_, parse);
     const std::optional<StoredOutage>& stored = loaded.value;
     if (!stored) return {};
     const std::int64_t age = std::max<std::int64_t>(runtime::unix_seconds() - stored->at, 0);

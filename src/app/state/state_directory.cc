@@ -5,17 +5,17 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
 #include <set>
 #include <system_error>
 
 #include <fmt/format.h>
 
-#include "app/state/state_files.h"
 #include "problems/node_kinds.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
+#include "service/sites/snapshot.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
@@ -36,14 +36,8 @@ void visit_fields(StructFields& json, FileInventory& inventory) {
 runtime::Stored<FileInventory> read_inventory(const std::string& directory,
                                               const std::string& node_name) {
     return runtime::read_stored<FileInventory>(
-        state_file_path(directory, node_name, "files.json"), service::memory_bytes_max,
+        runtime::state::inventory, runtime::state::inventory.path(directory, node_name),
         [](std::string_view text, std::size_t*) { return parse_struct<FileInventory>(text); });
-}
-
-/// A failure makes the loader look for the file's version. That needs a whole parse, so the large
-/// files are recognized by their last member.
-Result<void> check_format(std::string_view text, std::size_t* /*skipped*/) {
-    return text.ends_with("\"version\":1}\n") ? Result<void>() : fail("has no known ending");
 }
 
 /// Somebody who starts a node by hand must not be told to take the service's state.
@@ -54,6 +48,24 @@ std::string state_access_fix(const std::string& directory) {
     if (is_another_users && !runtime::acts_as_node())
         return "Start the node as the owner of " + directory + ", or choose another state-dir";
     return fmt::format("Run: chown -hR {0} {1} && chmod -R u+rwX {1}", geteuid(), directory);
+}
+
+/// Fails if the file is too new, or if the node may not read it.
+Result<void> check_usable(const runtime::StoredFile& file, const std::string& path,
+                          const std::string& directory) {
+    // Finding another version takes a whole parse, so the current one is recognized by the ending.
+    const auto is_current = [&file](std::string_view text, std::size_t*) {
+        return text.ends_with(fmt::format("\"version\":{}}}\n", file.version))
+                   ? Result<void>()
+                   : fail("has no known ending");
+    };
+    // A newer format may have a higher limit.
+    const runtime::FileStatus status =
+        runtime::inspect_stored(file.with_limit(service::memory_bytes_max), path, is_current);
+    if (status.state == runtime::FileState::TooNew) return fail(status.fault);
+    if (status.state != runtime::FileState::Forbidden) return {};
+    return fail(fmt::format("the node may not read {}, and has changed nothing. {}", path,
+                            state_access_fix(directory)));
 }
 
 }  // namespace
@@ -71,29 +83,20 @@ std::vector<std::string> paths_in_folder(const std::string& directory) {
 std::vector<std::string> rewritten_state_files(const std::string& directory,
                                                const std::string& node) {
     std::vector<std::string> paths;
-    for (const char* const name :
-         {"members.json", "maintenance.json", "offline.json", "decisions.json", "outage.json",
-          "checks.json", "alerts.json", "files.json", "lockouts.json"})
-        paths.push_back(state_file_path(directory, node, name));
-    paths.push_back(state_file_path(directory, node, "public-members"));
-    for (const char* const name :
-         {"acme.json", "acme-account.key", "tunnel.json", "node-name", "history/index.json"})
-        paths.push_back(directory + "/" + name);
+    paths.reserve(runtime::state::rewritten_files.size());
+    for (const auto& file : runtime::state::rewritten_files)
+        paths.push_back(file.path(directory, node));
     return paths;
 }
 
 Result<void> check_state_directory(const std::string& directory, const std::string& node_name) {
-    if (directory.empty()) return {};
-    std::vector<std::string> paths = rewritten_state_files(directory, node_name);
-    std::ranges::move(paths_in_folder(directory + "/obtained"), std::back_inserter(paths));
-    for (const std::string& path : paths) {
-        const runtime::FileStatus status =
-            runtime::inspect_stored(path, service::memory_bytes_max, check_format);
-        if (status.state == runtime::FileState::TooNew) return fail(status.fault);
-        if (status.state == runtime::FileState::Forbidden) {
-            return fail(fmt::format("the node may not read {}, and has changed nothing. {}", path,
-                                    state_access_fix(directory)));
-        }
+    for (const auto& file : runtime::state::rewritten_files) {
+        if (auto usable = check_usable(file, file.path(directory, node_name), directory); !usable)
+            return usable;
+    }
+    for (const std::string& path : paths_in_folder(runtime::state::certificates.path(directory))) {
+        if (auto usable = check_usable(runtime::state::certificates, path, directory); !usable)
+            return usable;
     }
     return {};
 }
@@ -101,8 +104,8 @@ Result<void> check_state_directory(const std::string& directory, const std::stri
 void report_deleted_files(const std::string& directory, const std::string& node_name) {
     if (directory.empty()) return;
     const auto inventory = read_inventory(directory, node_name);
-    if (!inventory.fault.empty())
-        runtime::log_warning(inventory.fault + "; deleted files cannot be detected");
+    runtime::report_loss(runtime::state::inventory,
+                         runtime::state::inventory.path(directory, node_name), inventory);
     for (const std::string& name : inventory.value.value_or(FileInventory()).files) {
         const std::string path = fmt::format("{}/{}", directory, name);
         if (std::error_code error; !std::filesystem::exists(path, error))
@@ -118,11 +121,12 @@ bool was_recorded(const std::string& directory, const std::string& node_name,
 
 void record_state_files(const std::string& directory, const std::string& node_name) {
     if (directory.empty()) return;
-    const std::string own_path = state_file_path(directory, node_name, "files.json");
+    const std::string own_path = runtime::state::inventory.path(directory, node_name);
     FileInventory inventory;
     for (const std::string& path : rewritten_state_files(directory, node_name)) {
         // `scrimplb setup` removes the node's name on purpose.
-        if (std::error_code error; path != own_path && !path.ends_with("/node-name") &&
+        if (std::error_code error; path != own_path &&
+                                   !path.ends_with(runtime::state::node_name.name) &&
                                    std::filesystem::exists(path, error))
             inventory.files.insert(path.substr(directory.size() + 1));
     }

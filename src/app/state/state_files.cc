@@ -17,6 +17,7 @@
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
@@ -79,15 +80,6 @@ service::DeliveryReader flush_file(runtime::FileThread& files, const std::string
 
 }  // namespace
 
-std::string state_file_path(const std::string& directory, const std::string& node_name,
-                            std::string_view what) {
-    std::string name = node_name;
-    for (char& letter : name) {
-        if (!ascii::is_alphanumeric_or("-_.", letter)) letter = '_';
-    }
-    return (directory + "/" + name).append(".").append(what);
-}
-
 bool is_restored_copy(const std::string& path, std::int64_t written_at) {
     constexpr std::int64_t write_seconds_max = 5;
     struct stat file{};
@@ -111,7 +103,7 @@ SnapshotFile::SnapshotFile(boost::asio::io_context& loop, runtime::FileThread& f
     : files_(files),
       node_name_(printable(node_name)),
       directory_(std::move(directory)),
-      path_(directory_.empty() ? "" : state_file_path(directory_, node_name, "members.json")),
+      path_(runtime::state::members.path(directory_, node_name)),
       members_(std::move(members)),
       routing_(std::move(routing)),
       cluster_(std::move(cluster)),
@@ -128,8 +120,7 @@ std::optional<std::vector<service::SnapshotMember>> SnapshotFile::load() {
     if (path_.empty()) return std::nullopt;
     create_directory();
     auto stored = runtime::load_stored<std::vector<service::SnapshotMember>>(
-        path_, service::memory_bytes_max, "the members are learned again from the cluster",
-        [this](std::string_view text, std::size_t* unreadable) {
+        runtime::state::members, path_, [this](std::string_view text, std::size_t* unreadable) {
             return service::parse_snapshot(text, &routing_before_, &stamp_, unreadable);
         });
     stored_rules_ = latest_rules_ = hash_of_rules(routing_before_);
@@ -246,7 +237,10 @@ constexpr std::uint64_t words_version = 1;
 /// A member name as displayed: each byte may be escaped.
 constexpr std::size_t node_chars_max = 4 * swim::name_bytes_max;
 /// Each entry has names and a reason or a weight, possibly all escaped, and white space.
-constexpr std::size_t bytes_max = (maintenance_max + weights_max) * 2048;
+static_assert(runtime::state::maintenance.bytes_max >= (maintenance_max + weights_max) * 2048);
+static_assert(runtime::state::decisions.bytes_max >= service::decisions_max * 2048);
+static_assert(runtime::state::members.bytes_max == service::memory_bytes_max);
+static_assert(runtime::state::offline.bytes_max == admin::offline_bytes_max);
 
 /// Accepts printable ASCII; empty if the key is missing.
 Result<std::string> read_plain(const Json& entry, std::string_view key, std::size_t chars_max) {
@@ -359,7 +353,8 @@ std::string render_words(const OperatorSettings& words) {
 }
 
 Result<OperatorSettings> parse_words(std::string_view text, std::size_t* unreadable) {
-    const Result<Json> json = parse_json(text, {.bytes_max = bytes_max});
+    const Result<Json> json =
+        parse_json(text, {.bytes_max = runtime::state::maintenance.bytes_max});
     if (!json) return tl::unexpected(json.error());
     if (!json->is_object()) return fail("must be an object");
     const Json* const version = find_member(*json, "version");
@@ -376,14 +371,11 @@ Result<OperatorSettings> parse_words(std::string_view text, std::size_t* unreada
 }
 
 OperatorFile::OperatorFile(const std::string& directory, const std::string& node_name)
-    : path_(directory.empty() ? "" : state_file_path(directory, node_name, "maintenance.json")) {}
+    : path_(runtime::state::maintenance.path(directory, node_name)) {}
 
 OperatorSettings OperatorFile::load() const {
-    const auto loaded = runtime::load_stored<OperatorSettings>(
-        path_, bytes_max,
-        "maintenance and weights were lost: set them again with "
-        "'scrimplb maintenance on' and 'scrimplb weight'",
-        parse_words);
+    const auto loaded =
+        runtime::load_stored<OperatorSettings>(runtime::state::maintenance, path_, parse_words);
     OperatorSettings words = loaded.value.value_or(OperatorSettings());
     if (loaded.is_corrupt()) (void)save(words);
     return words;
@@ -409,12 +401,11 @@ void OperatorFile::save(runtime::FileThread& files, const OperatorSettings& word
 OfflineFile::OfflineFile(boost::asio::io_context& loop, runtime::FileThread& files,
                          const std::string& directory, const std::string& node_name)
     : files_(files),
-      path_(directory.empty() ? "" : state_file_path(directory, node_name, "offline.json")),
+      path_(runtime::state::offline.path(directory, node_name)),
       timer_(loop, [this](Instant) { write(); }) {}
 
 void OfflineFile::load() {
-    auto loaded = runtime::load_stored<admin::OfflineMachines>(path_, admin::offline_bytes_max,
-                                                               "offline machines are not known",
+    auto loaded = runtime::load_stored<admin::OfflineMachines>(runtime::state::offline, path_,
                                                                admin::OfflineMachines::parse);
     if (loaded.value) machines_ = *std::move(loaded.value);
     if (loaded.is_corrupt()) touch();
@@ -462,21 +453,17 @@ void OfflineFile::write() {
 
 DecisionsFile::DecisionsFile(runtime::FileThread& files, const std::string& directory,
                              const std::string& node_name)
-    : files_(files),
-      path_(directory.empty() ? "" : state_file_path(directory, node_name, "decisions.json")) {}
+    : files_(files), path_(runtime::state::decisions.path(directory, node_name)) {}
 
 std::vector<service::Decision> DecisionsFile::load() {
     using List = std::vector<service::Decision>;
-    constexpr std::size_t decisions_bytes_max = service::decisions_max * 2048;
     const auto parse = [](std::string_view text, std::size_t* unreadable) -> Result<List> {
-        const Result<Json> json = parse_json(text, {.bytes_max = decisions_bytes_max});
+        const Result<Json> json = parse_json(text, {.bytes_max = text.size()});
         if (!json) return tl::unexpected(json.error());
         if (count_at(*json, "version") != 1) return fail("its format is not known");
         return service::read_decisions(*json, unreadable);
     };
-    const auto loaded = runtime::load_stored<List>(
-        path_, decisions_bytes_max, "decisions about machines are fetched from other members",
-        parse);
+    const auto loaded = runtime::load_stored<List>(runtime::state::decisions, path_, parse);
     List decisions = loaded.value.value_or(List());
     if (loaded.is_corrupt()) save(decisions);
     return decisions;

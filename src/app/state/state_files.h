@@ -33,10 +33,6 @@ namespace scrimp::app {
 // Changes that a crash loses are learned again from the cluster. Access rules may not be, so they
 // are written at once.
 
-/// "DIRECTORY/NODE.WHAT"; characters of the node's name that are unsafe in a path become '_'.
-[[nodiscard]] std::string state_file_path(const std::string& directory,
-                                          const std::string& node_name, std::string_view what);
-
 /// Returns true if the file reached this disk later than the node wrote it, as a backup does.
 [[nodiscard]] bool is_restored_copy(const std::string& path, std::int64_t written_at);
 

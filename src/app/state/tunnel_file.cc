@@ -4,14 +4,12 @@
 
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 
 namespace scrimp::app {
-
-/// Twice the most peers and ports, with the longest names.
-constexpr std::size_t tunnel_file_bytes_max = std::size_t{4} << 20;
 
 static void visit_fields(StructFields& json, StoredTunnel& stored) {
     json.required("peers", stored.peers);
@@ -23,7 +21,7 @@ namespace {
 
 runtime::Stored<StoredTunnel> read_records(const std::string& directory) {
     const auto parse = [](std::string_view text, std::size_t* skipped) {
-        return parse_json(text, {.bytes_max = tunnel_file_bytes_max})
+        return parse_json(text, {.bytes_max = text.size()})
             .and_then([skipped](const Json& json) -> Result<StoredTunnel> {
                 if (count_at(json, "version") != 1) return fail("its format is not known");
                 StoredTunnel stored;
@@ -31,15 +29,11 @@ runtime::Stored<StoredTunnel> read_records(const std::string& directory) {
                 return stored;
             });
     };
-    return runtime::read_stored<StoredTunnel>(directory.empty() ? "" : tunnel_file_path(directory),
-                                              tunnel_file_bytes_max, parse);
+    return runtime::read_stored<StoredTunnel>(runtime::state::tunnel,
+                                              runtime::state::tunnel.path(directory), parse);
 }
 
 }  // namespace
-
-std::string tunnel_file_path(const std::string& directory) {
-    return directory + "/tunnel.json";
-}
 
 std::string render_tunnel_file(StoredTunnel stored) {
     return json_text(struct_json(std::move(stored), {{"version", 1}})) + "\n";
@@ -54,8 +48,7 @@ Result<StoredTunnel> load_tunnel_file(const std::string& directory) {
     if (read.is_protected()) return fail(read.fault);
     StoredTunnel stored = read.value.value_or(StoredTunnel());
     if (!read.is_corrupt()) return stored;
-    runtime::report_loss(tunnel_file_path(directory), read,
-                         "machines that were lost from it must be invited again");
+    runtime::report_loss(runtime::state::tunnel, runtime::state::tunnel.path(directory), read);
     if (const Result<void> written = write_tunnel_file(directory, stored); !written)
         runtime::log_warning(written.error().message);
     return stored;
@@ -63,7 +56,7 @@ Result<StoredTunnel> load_tunnel_file(const std::string& directory) {
 
 Result<void> write_tunnel_file(const std::string& directory, StoredTunnel stored) {
     if (directory.empty()) return {};
-    return runtime::replace_file(tunnel_file_path(directory),
+    return runtime::replace_file(runtime::state::tunnel.path(directory),
                                  render_tunnel_file(std::move(stored)));
 }
 

@@ -23,7 +23,6 @@ struct StoredTunnel {
     std::vector<service::WorkingEndpoint> working{};  ///< Of the balancers that have a DNS name.
 };
 
-[[nodiscard]] std::string tunnel_file_path(const std::string& directory);
 [[nodiscard]] std::string render_tunnel_file(StoredTunnel stored);
 
 /// What can be read of the file; empty if there is none. Changes nothing.

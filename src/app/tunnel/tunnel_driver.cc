@@ -8,6 +8,7 @@
 #include "app/state/state_files.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/socket_address.h"
 #include "service/application/metadata.h"
@@ -125,7 +126,7 @@ void TunnelDriver::revoke(TunnelPeer peer, const std::function<void(const Revoke
         if (!fault.empty()) result->fault = fault;
         if (--*steps == 0) done(*result);
     };
-    parts_.files.writes().flush(tunnel_file_path(parts_.live.config().state_dir),
+    parts_.files.writes().flush(runtime::state::tunnel.path(parts_.live.config().state_dir),
                                 [end_step](const Result<void>& stored) {
                                     end_step(stored ? "" : not_stored_text(stored.error()));
                                 });
@@ -270,7 +271,7 @@ void TunnelDriver::store() {
     const std::string& directory = parts_.live.config().state_dir;
     if (directory.empty()) return;
     parts_.files.writes().replace(
-        tunnel_file_path(directory),
+        runtime::state::tunnel.path(directory),
         render_tunnel_file({peers_.records(), given_ports_, finder_.working_endpoints()}));
 }
 

@@ -16,8 +16,6 @@
 namespace scrimp::runtime {
 namespace {
 
-constexpr std::int64_t stored_format_version = 1;
-
 bool is_forbidden_to_read(const std::string& path) {
     std::FILE* const file = std::fopen(path.c_str(), "re");
     if (file == nullptr) return errno == EACCES || errno == EPERM;
@@ -38,11 +36,20 @@ std::int64_t format_version_in(std::string_view text) {
 
 }  // namespace
 
-FileStatus inspect_stored(const std::string& path, std::size_t bytes_max,
+std::string StoredFile::path(const std::string& directory, std::string node) const {
+    if (directory.empty()) return {};
+    if (owner == Owner::Machine) return fmt::format("{}/{}", directory, name);
+    for (char& letter : node) {
+        if (!ascii::is_alphanumeric_or("-_.", letter)) letter = '_';
+    }
+    return fmt::format("{}/{}.{}", directory, node, name);
+}
+
+FileStatus inspect_stored(const StoredFile& file, const std::string& path,
                           const ParseStored& parse) {
     using enum FileState;
     if (path.empty()) return {};
-    const auto text = read_file(path, bytes_max);
+    const auto text = read_file(path, file.bytes_max);
     if (!text) return {is_forbidden_to_read(path) ? Forbidden : Corrupt, text.error().message};
     if (!*text) return {};
     std::size_t skipped = 0;
@@ -50,18 +57,20 @@ FileStatus inspect_stored(const std::string& path, std::size_t bytes_max,
     if (parsed && skipped == 0) return {Intact};
     if (parsed) return {Corrupt, path + ": " + counted(skipped, "record") + " cannot be read"};
     const std::int64_t version = format_version_in(**text);
-    if (version <= stored_format_version) return {Corrupt, path + ": " + parsed.error().message};
+    if (version <= file.version) return {Corrupt, path + ": " + parsed.error().message};
     return {TooNew, fmt::format("{} has format version {}, so it needs a newer version of Scrimp "
                                 "LB. Install that version, or restore a backup",
                                 path, version)};
 }
 
-void report_loss(const std::string& path, const FileStatus& status, std::string_view loss) {
+void report_loss(const StoredFile& file, const std::string& path, const FileStatus& status) {
     namespace fs = std::filesystem;
     if (status.fault.empty()) return;
-    const std::string line = fmt::format("{}; {}", status.fault, loss);
+    const std::string line = fmt::format("{}; {}", status.fault, file.loss);
     std::error_code error;
-    if (!status.is_corrupt() || !fs::is_regular_file(path, error)) return log_warning(line);
+    if (file.on_damage == StoredFile::OnDamage::Warn || !status.is_corrupt() ||
+        !fs::is_regular_file(path, error))
+        return log_warning(line);
     std::string kept = fmt::format("{}{}", path, damaged_ending);
     for (int number = 2; fs::exists(kept, error) && !fs::equivalent(kept, path, error); ++number)
         kept = fmt::format("{}.{}{}", path, number, damaged_ending);

@@ -18,6 +18,27 @@ namespace scrimp::runtime {
 
 inline constexpr std::string_view damaged_ending = ".damaged";
 
+/// One kind of file in the state directory. state_layout.h lists them all.
+struct StoredFile {
+    /// The name of a node's file starts with the node's name, so nodes can share a directory.
+    enum class Owner : std::uint8_t { Node, Machine };
+    /// `scrimplb status` reports the copy of a damaged file until the operator removes it.
+    enum class OnDamage : std::uint8_t { Warn, KeepCopy };
+
+    std::string_view name;
+    Owner owner;
+    std::size_t bytes_max;
+    OnDamage on_damage = OnDamage::Warn;
+    std::string_view loss{};   ///< What report_loss() tells the operator.
+    std::int64_t version = 1;  ///< The newest format that this program reads.
+
+    /// Returns an empty path if `directory` is empty, because the node then stores nothing.
+    [[nodiscard]] std::string path(const std::string& directory, std::string node = {}) const;
+    [[nodiscard]] constexpr StoredFile with_limit(std::size_t bytes) const {
+        return {name, owner, bytes, on_damage, loss, version};
+    }
+};
+
 enum class FileState : std::uint8_t { Intact, Missing, Forbidden, Corrupt, TooNew };
 
 struct FileStatus {
@@ -40,30 +61,29 @@ struct Stored : FileStatus {
 using ParseStored = std::function<Result<void>(std::string_view text, std::size_t* skipped)>;
 
 /// Changes nothing on disk. An empty path is a missing file.
-[[nodiscard]] FileStatus inspect_stored(const std::string& path, std::size_t bytes_max,
+[[nodiscard]] FileStatus inspect_stored(const StoredFile& file, const std::string& path,
                                         const ParseStored& parse);
-/// Logs the fault, followed by `loss`, and keeps a corrupt file as NAME.damaged. `scrimplb status`
-/// reports that copy until the operator removes it.
-void report_loss(const std::string& path, const FileStatus& status, std::string_view loss);
+/// Logs a fault. If the file's kind requires it, a corrupt file is kept as NAME.damaged.
+void report_loss(const StoredFile& file, const std::string& path, const FileStatus& status);
 
 /// Calls inspect_stored() with a parser that returns a Result<Value>.
 template <class Value>
-[[nodiscard]] Stored<Value> read_stored(const std::string& path, std::size_t bytes_max,
+[[nodiscard]] Stored<Value> read_stored(const StoredFile& file, const std::string& path,
                                         const auto& parse) {
     std::optional<Value> value;
     const auto take = [&](std::string_view text, std::size_t* skipped) {
         return parse(text, skipped).map([&](auto parsed) { value.emplace(std::move(parsed)); });
     };
-    FileStatus status = inspect_stored(path, bytes_max, take);
+    FileStatus status = inspect_stored(file, path, take);
     return {std::move(status), std::move(value)};
 }
 
 /// Calls read_stored() and report_loss().
 template <class Value>
-[[nodiscard]] Stored<Value> load_stored(const std::string& path, std::size_t bytes_max,
-                                        std::string_view loss, const auto& parse) {
-    Stored<Value> stored = read_stored<Value>(path, bytes_max, parse);
-    report_loss(path, stored, loss);
+[[nodiscard]] Stored<Value> load_stored(const StoredFile& file, const std::string& path,
+                                        const auto& parse) {
+    Stored<Value> stored = read_stored<Value>(file, path, parse);
+    report_loss(file, path, stored);
     return stored;
 }
 

@@ -33,7 +33,9 @@ TEST(StoredFile, only_a_corrupt_file_is_set_aside) {
         const ScratchDirectory directory;
         const std::string path = directory.path() / "file";
         ASSERT_TRUE(!text || write_file(path, *text));
-        const auto stored = load_stored<std::string>(path, 100, "it is lost", parse_sample);
+        const StoredFile file{"file", StoredFile::Owner::Machine, 100,
+                              StoredFile::OnDamage::KeepCopy, "it is lost"};
+        const auto stored = load_stored<std::string>(file, path, parse_sample);
         EXPECT_EQ(stored.state, state);
         EXPECT_EQ(stored.value.has_value(), has_value);
         EXPECT_EQ(stored.fault.starts_with(path), state != Intact && state != Missing);
