@@ -93,10 +93,18 @@ std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSampl
     if (change.before == change.after) change.after += " (changed)";
     if (before != nullptr && is_served) {
         change.weakened = weakened_keys(after->options(), before->options());
+        const std::vector<std::string_view> missing =
+            service::missing_guards(after->options(), before->options());
         change.loses_guard =
             service::without_slash(before->path).size() >
                 service::without_slash(after->path).size() ||
-            !service::missing_guards(after->options(), before->options()).empty() ||
+            std::ranges::any_of(missing,
+                                [&change](std::string_view key) {
+                                    // Lists with nothing in common deny everybody, but nobody has
+                                    // set that `deny`.
+                                    return key != service::option_key::deny ||
+                                           std::ranges::count(change.weakened, key) > 0;
+                                }) ||
             (allows_all(after->options()) && !before->options().allow.empty() &&
              !allows_all(before->options()));
     }

@@ -410,12 +410,8 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
     // Only `unset` removes a guard that other files still have.
     ChangeSource source = is_set || !change.is_unset() ? change.source : ChangeSource::File;
     if (is_set && command_.is_serve) source = ChangeSource::Serve;
-    // A file with a revoked list may be a restored copy, so it does not supersede other files.
-    const bool is_return = source == ChangeSource::File && change.history.revokes_any(value) &&
-                           are_disjoint(latest, change.value());
-    if (current != nullptr)
-        change.history.add(change.key, is_return ? value : digests_of(latest), value, source);
-    if (before != nullptr && !is_return) change.history.add(change.key, *before, value, source);
+    if (current != nullptr) change.history.add(change.key, digests_of(latest), value, source);
+    if (before != nullptr) change.history.add(change.key, *before, value, source);
     add_replaced_values(change, command_.replaced, source);
     if (is_set && change.is_unset()) change.history.is_complete = true;
     if (current != nullptr) {

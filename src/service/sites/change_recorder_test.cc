@@ -224,11 +224,14 @@ TEST_F(RecordedOption, tightens_other_backends_at_once_and_relaxes_only_its_own)
     EXPECT_TRUE(gives("ac", "ac"));
 }
 
-TEST_F(RecordedOption, does_not_return_to_other_backends_with_one_restored_file) {
-    start_over("basic-auth", "a");
-    write(File, "b");
-    write(File, "a");
-    EXPECT_TRUE(gives("b", "b"));
+TEST_F(RecordedOption, returns_to_an_earlier_value_when_an_edit_is_reverted) {
+    for (const char* const option : {"basic-auth", "allow"}) {
+        start_over(option, "a");
+        write(File, "b");
+        write(File, "a");
+        EXPECT_TRUE(gives("a", "a"));
+        EXPECT_TRUE(gives("b", "a"));
+    }
 }
 
 TEST_F(RecordedOption, is_removed_only_where_a_backend_has_the_removed_value) {

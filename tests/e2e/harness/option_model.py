@@ -129,10 +129,7 @@ class Option:
         value = self.accepted(written, before, source)
         if value is None or (value == self.latest and earlier <= {value, *self.replaced}):
             return
-        if source == FILE and value & self.revoked.keys() and self.are_disjoint(value, self.latest):
-            self.replace(set(), value, FILE)  # A restored copy replaces no other machine's value.
-        else:
-            self.replace(earlier | {self.latest}, value, source if value else FILE)  # Rule 3.
+        self.replace(earlier | {self.latest}, value, source if value else FILE)  # Rule 3.
 
     def observe(self, running: list[str]) -> None:
         """Call after each action. A guard outlasts its backend, unless a backend drops it."""
