@@ -170,6 +170,16 @@ std::optional<Options> OptionHistory::accepted(std::string_view key, const Optio
     const std::optional<ChangeSource> replacer = replacer_of(offered);
     const bool is_unset = offered == Options();
     if (before == nullptr && (is_unset || replacer)) return std::nullopt;
+    if (latest == Options() && !is_unset && is_access_key(key)) {
+        // Any guard is stricter than none, but a copy from before `unset` may have a revoked entry.
+        Options remaining = offered;
+        const auto is_revoked = [&](const auto& entry) {
+            return source_in(revoked, entry_digest(entry)) > source;
+        };
+        std::erase_if(remaining.basic_auth, is_revoked);
+        std::erase_if(remaining.allow, is_revoked);
+        if (remaining != Options() && !allows_more(offered, latest)) return remaining;
+    }
     if (is_access_key(key) ? !allows_more(offered, latest) : is_unset) return offered;
     if (replacer == ChangeSource::Set || (before == nullptr && !is_complete)) return std::nullopt;
     const bool may_be_revoked = is_access_key(key) && forgotten() > source;

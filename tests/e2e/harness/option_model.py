@@ -66,6 +66,8 @@ class Option:
         assert self.latest is not None
         if before is None and (not value or value in self.replaced):  # Rule 4.
             return None
+        if self.is_guard and self.key != "deny" and not self.latest:  # Rules 6 and 7.
+            return value - {each for each, by in self.revoked.items() if by > source} or value
         if not (self.is_looser(value, self.latest) if self.is_guard else value):
             return value
         if self.replaced.get(value) == SET:  # Rule 5.
