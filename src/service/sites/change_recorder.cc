@@ -438,7 +438,13 @@ void ChangeRecorder::revert(Load& load, const FileOption& place) {
     if (before->rejects_everybody || before->change.version == current->change.version) return;
     OptionChange restored = before->change;
     restored.is_all_new = false;
-    commit(load, std::move(restored));
+    make_latest(load.unix_now, restored, load.memory);
+    for (const OptionChange& each : earlier.latest()) {
+        if (each.restores.empty()) restored.restores[each.writer] = each.version;
+        restored.restores.insert(each.restores.begin(), each.restores.end());
+    }
+    if (restored.restores.size() > change_writers_max) restored.restores.clear();
+    load.add(std::move(restored));
 }
 
 void ChangeRecorder::commit(Load& load, OptionChange change) {
@@ -450,6 +456,7 @@ void ChangeRecorder::make_latest(std::int64_t unix_now, OptionChange& change,
                                  const SiteMemory& memory) {
     change.replaces = memory.at(change.option()).versions();
     change.relays.clear();
+    change.restores.clear();
     change.writer = writer_;
     change.version = version_ = std::max(version_ + 1, unix_now * versions_per_second);
 }

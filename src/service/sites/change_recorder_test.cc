@@ -266,6 +266,24 @@ TEST_F(RecordedOption, leaves_no_trace_of_an_undone_command) {
     }
 }
 
+TEST_F(RecordedOption, yields_to_a_change_that_was_made_while_a_command_was_undone) {
+    for (const char* const elsewhere : {"cd", "acd"}) {
+        start_over("basic-auth", "a");
+        write(Set, "ac");
+        const SiteMemory common = changes;
+        write(Set, "abc");
+        recorder.undo_command();
+        write(File, "ac");
+        EXPECT_TRUE(gives("ac", "ac"));
+        const SiteMemory cut_off = std::exchange(changes, common);
+        recorder = {"b2", "w2"};
+        write(Set, elsewhere);
+        changes.merge(cut_off.records().changes);
+        EXPECT_TRUE(gives("ac", elsewhere));
+        EXPECT_TRUE(changes.in_force().at(0)->conflicting.empty());
+    }
+}
+
 TEST_F(RecordedOption, follows_a_renamed_domain_and_its_return) {
     start_over("basic-auth", "ab");
     write(Set, "a");

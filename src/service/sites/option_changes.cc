@@ -51,6 +51,16 @@ bool repeats_older_value(const OptionChange& change, const OptionChange& other) 
            other.history.replacer_of(change.alone()) && !change.history.replacer_of(other.alone());
 }
 
+/// An undone command has changed nothing, so it must not compete with a change that it has missed.
+bool restores_replaced_change(const OptionChange& undo, const OptionChange& other) {
+    const auto is_replaced = [&other](const auto& restored) {
+        const auto found = other.replaces.find(restored.first);
+        return found != other.replaces.end() && found->second >= restored.second;
+    };
+    return !undo.restores.empty() && other.restores != undo.restores && !other.is_cleared &&
+           std::ranges::all_of(undo.restores, is_replaced);
+}
+
 OptionInForce resolve_concurrent(std::vector<const OptionChange*> changes) {
     std::set<std::string> machines;
     for (const OptionChange* const each : changes) machines.insert(each->machine);
@@ -83,7 +93,9 @@ std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& la
     if (changes.empty()) return std::nullopt;
     std::vector<const OptionChange*> current = changes;
     std::erase_if(current, [&latest](const OptionChange* each) {
-        return std::ranges::any_of(latest, std::bind_front(repeats_older_value, std::cref(*each)));
+        return std::ranges::any_of(latest, [each](const OptionChange& other) {
+            return repeats_older_value(*each, other) || restores_replaced_change(*each, other);
+        });
     });
     OptionInForce result = resolve_concurrent(current.empty() ? changes : current);
     for (const OptionChange* const each : changes) {
@@ -170,6 +182,7 @@ OptionChange ChangeRegister::clearing() const {
     change.application = place_with(change.application);
     change.is_cleared = true;
     change.relays.clear();
+    change.restores.clear();
     change.history = {};
     change.writer = fmt::format("{:x}", hash());
     change.replaces = versions();
@@ -183,7 +196,7 @@ std::size_t ChangeRegister::bytes() const {
     std::size_t sum = 0;
     for (const OptionChange& each : latest_) {
         sum += fixed_bytes + render_options(each.value()).size() +
-               (each.replaces.size() * writer_bytes) +
+               ((each.replaces.size() + each.restores.size()) * writer_bytes) +
                ((each.history.replaced.size() + each.history.revoked.size()) * digest_bytes);
     }
     return sum;

@@ -44,6 +44,8 @@ struct OptionChange {
     std::int64_t version = 0;
     std::map<std::string, std::int64_t>
         replaces{};  ///< The highest replaced version of each writer.
+    /// If this change undoes a failed command, these are the changes that it puts back in force.
+    std::map<std::string, std::int64_t> restores{};
     /// On a backend, these are the balancers that sent the change. It is empty for its own changes.
     std::set<std::string> relays{};
     ChangeSource source = ChangeSource::Set;

@@ -81,11 +81,15 @@ static void visit_fields(StructFields& json, OptionChange& change) {
     json.required("writer", change.writer, writer_limits);
     json.required("version", change.version);
     json.unless_empty("relays", change.relays, machine_limits);
-    std::vector<ReplacedVersion> replaces;
-    replaces.reserve(change.replaces.size());
-    for (const auto& [writer, version] : change.replaces) replaces.push_back({writer, version});
-    json.unless_empty("replaces", replaces, {.entries = change_writers_max});
-    for (const auto& [writer, version] : replaces) change.replaces[writer] = version;
+    const auto visit_versions = [&json](const char* key, auto& versions) {
+        std::vector<ReplacedVersion> list;
+        list.reserve(versions.size());
+        for (const auto& [writer, version] : versions) list.push_back({writer, version});
+        json.unless_empty(key, list, {.entries = change_writers_max});
+        for (const auto& [writer, version] : list) versions[writer] = version;
+    };
+    visit_versions("replaces", change.replaces);
+    visit_versions("restores", change.restores);
     json.named("source", change.source, ChangeSource::Set);
     json.unless_empty("complete", change.history.is_complete);
     json.named("dropped", change.history.dropped, ChangeSource::Set);
