@@ -373,6 +373,21 @@ class Changes(SharedCase):
                 balancer.wait_status(WELL)
 
 
+class GoingBack(SharedCase):
+    def test_validate_fails_for_a_guard_that_is_not_in_force(self):
+        b1 = self.backend("b1", config=self.own_folder("b1"))
+        self.wait_together()
+        self.scrimplb(b1, "serve", WEB, "8080", "--allow", OFFICE)
+        reverted = pathlib.Path(self.directory, f"{WEB}.json")
+        shutil.copy(pathlib.Path(self.directory, "apps-b1", reverted.name), reverted)
+        self.scrimplb(b1, "set", WEB, "allow", VISITOR)
+        said = self.scrimplb(b1, "validate", reverted, status=DEGRADED)
+        self.assertIn(f"run: scrimplb set {WEB} allow {OFFICE}", said)
+        self.scrimplb(b1, "set", WEB, "allow", OFFICE)
+        self.scrimplb(b1, "validate", reverted)
+        self.lb.wait_answer(200, source=OFFICE)
+
+
 class StoredChanges(SharedCase):
     def test_those_of_the_latest_release_apply_during_and_after_an_upgrade(self):
         old = released_program(LATEST_RELEASE)

@@ -82,6 +82,8 @@ Result<plan::FileReview> review_in_cluster(const std::vector<TextFile>& files,
     machine.facts.changes.merge(reviewed.changes);
     for (const Problem& each : plan::option_problems(after, machine.facts.changes, false))
         review.warnings.push_back(each.text());
+    std::ranges::move(plan::guards_not_in_force(after, machine.facts.changes),
+                      std::back_inserter(review.openings));
     // The node may have loaded these files already, so a way around a guard need not be new.
     for (const std::string& each : plan::review_offline(after).openings) {
         if (std::ranges::count(review.openings, each) == 0) review.warnings.push_back(each);

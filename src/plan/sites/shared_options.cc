@@ -16,6 +16,8 @@
 #include "service/sites/changed_applications.h"
 #include "service/table/places.h"
 #include "text/json_fields.h"
+#include "text/json_writer.h"
+#include "text/shell.h"
 #include "text/text_format.h"
 
 namespace scrimp::plan {
@@ -33,6 +35,49 @@ Problem conflict_problem(const service::OptionInForce& option) {
                         option.rejects_everybody ? ", so the site rejects every client" : ""),
             fmt::format("Run `scrimplb set {} {} VALUE` on one of its backends.", site,
                         option.change.key)};
+}
+
+/// Returns this machine's values that are not in force, by their site as commands spell it.
+std::map<std::string, std::vector<service::SupersededOption>> superseded_by_site(
+    const std::vector<service::Application>& files, const service::SiteMemory& changes) {
+    std::map<service::SiteKey, const service::Application*> hosts;
+    for (const service::Application& each : files) {
+        for (const service::SiteKey& site : service::SiteKey::all_of(each))
+            hosts.emplace(site.host(), &each);
+    }
+    auto changed = service::apply_changes(service::with_paths_apart(files), changes)
+                       .value_or(service::ChangedApplications());
+    std::map<std::string, std::vector<service::SupersededOption>> by_site;
+    for (service::SupersededOption& each : changed.superseded) {
+        const service::SiteKey& key = each.option.site;
+        const service::Application& application = *hosts.at(key.host());
+        const std::string& domain =
+            key.domain.empty() ? application.domains.front().text() : key.domain;
+        const std::string site = service::site_text(application, domain, key.path);
+        by_site[site].push_back(std::move(each));
+    }
+    return by_site;
+}
+
+/// Returns the command that applies the option. A pipeline's log must not contain password hashes,
+/// and the path of a file is not known here, so those values are left to the reader.
+std::string applying_command(const std::string& site, const std::string& key,
+                             const service::Options& options) {
+    const Json value = value_at(service::options_object(options), key);
+    std::string words =
+        fmt::format("{} {} {}", value.is_null() ? "unset" : "set", shell_quoted(site), key);
+    if (value.is_null()) return "scrimplb " + words;
+    if (key == service::option_key::basic_auth) {
+        for (const service::Credential& each : options.basic_auth)
+            words += " " + shell_quoted(each.user) + ":HASH";
+    } else if (std::ranges::count(service::file_keys(), key) > 0) {
+        words += " FILE";
+    } else {
+        for (const Json& each : value.is_array() ? value : Json::array({value}))
+            words +=
+                " " + shell_quoted(each.is_string() ? each.get<std::string>() : json_text(each));
+    }
+    return "scrimplb " + words;
 }
 
 }  // namespace
@@ -142,10 +187,10 @@ std::vector<service::FileValue> shared_values(const service::Application& before
 std::vector<Problem> option_problems(const std::vector<service::Application>& files,
                                      const service::SiteMemory& changes, bool is_balancer) {
     if (changes.changes_hash() == 0) return {};
-    std::map<service::SiteKey, const service::Application*> hosts;
+    std::set<service::SiteKey> hosts;
     for (const service::Application& each : files) {
         for (const service::SiteKey& site : service::SiteKey::all_of(each))
-            hosts.emplace(site.host(), &each);
+            hosts.insert(site.host());
     }
     std::vector<Problem> found;
     for (const service::OptionInForce* const each : changes.in_force()) {
@@ -153,17 +198,10 @@ std::vector<Problem> option_problems(const std::vector<service::Application>& fi
             (is_balancer || hosts.contains(each->change.site().host())))
             found.push_back(conflict_problem(*each));
     }
-    const auto changed = service::apply_changes(service::with_paths_apart(files), changes)
-                             .value_or(service::ChangedApplications());
-    std::map<service::SiteKey, std::vector<std::string>> superseded;
-    for (const auto& [option, origin, is_weaker] : changed.superseded) {
-        superseded[option.site].push_back(fmt::format("{} (changed {})", option.key, origin));
-    }
-    for (const auto& [key, options] : superseded) {
-        const service::Application& application = *hosts.at(key.host());
-        const std::string site = service::site_text(
-            application, key.domain.empty() ? application.domains.front().text() : key.domain,
-            key.path);
+    for (const auto& [site, superseded] : superseded_by_site(files, changes)) {
+        std::vector<std::string> options;
+        for (const service::SupersededOption& each : superseded)
+            options.push_back(fmt::format("{} (changed {})", each.option.key, each.origin));
         found.push_back(
             {&problems::option_superseded, site,
              fmt::format("This machine's values for {} are superseded: {}.", site,
@@ -174,6 +212,21 @@ std::vector<Problem> option_problems(const std::vector<service::Application>& fi
     }
     found.resize(std::min(found.size(), option_problems_max));
     return found;
+}
+
+std::vector<std::string> guards_not_in_force(const std::vector<service::Application>& files,
+                                             const service::SiteMemory& changes) {
+    std::vector<std::string> lines;
+    for (const auto& [site, superseded] : superseded_by_site(files, changes)) {
+        for (const auto& [option, origin, is_weaker, announced] : superseded) {
+            if (!is_weaker || lines.size() == option_problems_max) continue;
+            lines.push_back(fmt::format(
+                "{} of {} would not be in force, because it was changed {}. To apply the file's "
+                "value, run: {}",
+                option.key, site, origin, applying_command(site, option.key, *announced)));
+        }
+    }
+    return lines;
 }
 
 }  // namespace scrimp::plan

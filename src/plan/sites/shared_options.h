@@ -61,4 +61,8 @@ bool write_in_force(const service::Application& application, const PlacedChange&
                                                    const service::SiteMemory& changes,
                                                    bool is_balancer);
 
+/// Returns a sentence for each guard in these files that a change has replaced with a weaker one.
+[[nodiscard]] std::vector<std::string> guards_not_in_force(
+    const std::vector<service::Application>& files, const service::SiteMemory& changes);
+
 }  // namespace scrimp::plan

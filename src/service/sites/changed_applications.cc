@@ -171,7 +171,8 @@ void change_paths(const Application& target, TargetPaths& paths,
             const bool is_stale = change.history.replacer_of(own).has_value();
             superseded.push_back({{SiteKey::of(target, target.domains.front(), name), change.key},
                                   change.origin(),
-                                  falls_short(key, path.options, *source.options, is_stale)});
+                                  falls_short(key, path.options, *source.options, is_stale),
+                                  source.options});
         }
     }
 }

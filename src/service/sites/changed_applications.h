@@ -21,6 +21,7 @@ struct SupersededOption {
     SiteOption option;
     std::string origin;      ///< See OptionChange::origin().
     bool is_weaker = false;  ///< See falls_short().
+    SharedOptions announced{};
     friend auto operator<=>(const SupersededOption&, const SupersededOption&) = default;
 };
 
