@@ -387,6 +387,20 @@ class GoingBack(SharedCase):
         self.scrimplb(b1, "validate", reverted)
         self.lb.wait_answer(200, source=OFFICE)
 
+    def test_a_value_that_is_typed_at_a_terminal_applies(self):
+        b1 = self.join("b1", "--body-limit", "1k")
+        line = ("serve", WEB, "8080", "--body-limit", "1k", "--basic-auth")
+        self.scrimplb(b1, "set", WEB, "body-limit", "1g")
+        self.assertNotIn("Go on?", self.scrimplb(b1, *line, user("old"), answer="n"))
+        self.assertRegex(self.scrimplb(b1, "set", WEB), r"body-limit\W+1k")
+        self.scrimplb(b1, "set", WEB, "basic-auth", user("new"))
+        said = self.assert_changes_nothing(b1, *line, user("old"), answer="n", status=FAILED)
+        self.assertIn("whom `scrimplb set` has locked out", said)
+        self.assertEqual(self.accepted(), ["new"])
+        self.scrimplb(b1, *line, user("old"), answer="y")
+        self.lb.wait_for_old_workers()
+        self.assertEqual(self.accepted(), ["old"])
+
 
 class StoredChanges(SharedCase):
     def test_those_of_the_latest_release_apply_during_and_after_an_upgrade(self):

@@ -7,6 +7,8 @@
 #include <utility>
 #include <variant>
 
+#include <fmt/format.h>
+
 #include "app/setup/balancer_queries.h"
 #include "app/setup/login_check.h"
 #include "app/setup/site_driver.h"
@@ -66,6 +68,15 @@ std::vector<std::string> unconfirmed_guards(std::vector<std::string> dropped,
     return dropped;
 }
 
+void ask_about_revoked(std::span<const service::OverruledOption> revoked, const std::string& domain,
+                       plan::Review& review) {
+    for (const service::OverruledOption& each : revoked) {
+        review.openings.push_back(
+            fmt::format("{} of {}{} would allow visitors whom `scrimplb set` has locked out",
+                        each.key, domain, each.path));
+    }
+}
+
 }  // namespace
 
 Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
@@ -88,7 +99,8 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     auto domains = ask_about_domains(request, node, command);
     if (!domains) return tl::unexpected(domains.error());
     // A person at a terminal is asked before a guard is dropped.
-    const bool may_drop_guards = command.drop_guards || isatty(STDIN_FILENO) == 1;
+    const bool is_typed = isatty(STDIN_FILENO) == 1;
+    const bool may_drop_guards = command.drop_guards || is_typed;
     Result<plan::ServePlan> plan = plan::plan_serve(
         request, {.machine = machine->facts,
                   .domains = *std::move(domains),
@@ -101,8 +113,11 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
         return fail("--all-backends needs this machine's node: " +
                     machine->recorded.error().message);
     }
-    const std::vector<service::OverruledOption> kept =
-        plan::keep_revocations(plan->edits.back(), machine->facts, may_drop_guards);
+    plan::FileEdit without_revoked = plan->edits.back();
+    const std::vector<service::OverruledOption> revoked =
+        plan::keep_revocations(without_revoked, machine->facts, may_drop_guards);
+    const auto kept = is_typed ? std::vector<service::OverruledOption>() : revoked;
+    if (!is_typed) plan->edits.back() = std::move(without_revoked);
     if (command.force) {
         accept_open_logins(plan->edits.back().contents, request.site.domains.front(), node.client,
                            command);
@@ -115,10 +130,11 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     for (const std::string& note : plan::replaced_on_paths(served, domain))
         command.report("note", note);
     service::OptionCommand options =
-        plan::serve_command(served, machine->facts.changes, kept, command.shares_options);
+        plan::serve_command(served, machine->facts.changes, kept, command.shares_options, is_typed);
     options.drops_guards = may_drop_guards;
-    const ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command,
-                                                 {domain, served.listen_port, false, options});
+    ReviewedPlan reviewed = review_changes(*plan, *changes, *machine, node, command,
+                                           {domain, served.listen_port, false, options});
+    if (is_typed) ask_about_revoked(revoked, domain, reviewed.review);
     const auto dropped = dropped_guards(*changes, machine->facts.changes, reviewed.changes);
     bool is_weaker = false;
     const auto check_options = [&](std::vector<admin::SiteReport> reports) {

@@ -64,7 +64,7 @@ std::vector<service::OverruledOption> keep_revocations(FileEdit& edit, const Mac
 service::OptionCommand serve_command(const service::Application& served,
                                      const service::SiteMemory& changes,
                                      std::span<const service::OverruledOption> kept,
-                                     bool is_for_all_backends) {
+                                     bool is_for_all_backends, bool is_typed) {
     std::vector<service::FileValue> values =
         shared_values(served, served, "", std::string(file_key::path_options), changes);
     for (const std::string_view key : service::shared_keys()) {
@@ -72,7 +72,7 @@ service::OptionCommand serve_command(const service::Application& served,
                           std::back_inserter(values));
     }
     const std::string first_domain = service::SiteKey::first_of(served).domain;
-    service::OptionCommand command{.is_serve = is_for_all_backends};
+    service::OptionCommand command{.is_serve = is_for_all_backends || is_typed};
     for (service::FileValue& each : values) {
         const service::SiteOption& option = each.place.option;
         const service::OptionInForce* const current = changes.find(option);
@@ -84,7 +84,10 @@ service::OptionCommand serve_command(const service::Application& served,
         const auto is_it = [&option](const service::OverruledOption& guard) {
             return guard.path == option.site.path && guard.key == option.key;
         };
-        if (is_for_all_backends && std::ranges::none_of(kept, is_it)) {
+        const bool replaces_change =
+            is_typed && current != nullptr && each.digests.value != service::digests_of({}).value &&
+            each.digests.value != service::digests_of(current->change.alone()).value;
+        if (replaces_change || (is_for_all_backends && std::ranges::none_of(kept, is_it))) {
             command.set.push_back(std::move(each));
         } else if (option.site.domain == first_domain &&
                    (current != nullptr || each.digests != service::digests_of({}))) {

@@ -17,10 +17,11 @@ namespace scrimp::plan {
                                                                      const MachineFacts& facts,
                                                                      bool may_drop_guards);
 
-/// Returns what the node records for `served`. `kept` is the result of keep_revocations().
+/// Returns what the node records for `served`. `kept` is the result of keep_revocations(). Only a
+/// script can replay an old line, so with `is_typed` each given value replaces the one in force.
 [[nodiscard]] service::OptionCommand serve_command(const service::Application& served,
                                                    const service::SiteMemory& changes,
                                                    std::span<const service::OverruledOption> kept,
-                                                   bool is_for_all_backends);
+                                                   bool is_for_all_backends, bool is_typed);
 
 }  // namespace scrimp::plan
