@@ -190,6 +190,10 @@ std::map<std::string, ApplicationFiles::Claim> ApplicationFiles::claims() const 
             if (is_stricter(each)) strictest = each;
         }
         strictest.is_disputed = std::ranges::any_of(all, is_stricter);
+        const auto holder = holders_.find(instance);
+        if (strictest.is_disputed && holder != holders_.end() &&
+            holder->second == all.front().file->path)
+            strictest = all.front();
         claims.emplace(instance, strictest);
     }
     return claims;
@@ -243,7 +247,7 @@ GatheredApplications ApplicationFiles::gather() {
                     file.path + ": the application '" + application.name.text() +
                     "' is ignored, because an application with the same name and application-port "
                     "is defined in " +
-                    claim.file->path + "; give each its own name, or each instance its own port";
+                    claim.file->path + "; remove one of them, or give each its own name or port";
                 refused.insert(printable(line, line.size() * 4));
             }
         }

@@ -4,9 +4,9 @@
 // A file holds one application, a list of them, or {"applications":[…]}. The last valid version of
 // each file is in force: a file with a mistake, or one that cannot be read, is reported and keeps
 // its previous version. Several instances of an application have the same name and different ports.
-// If two files define the same name and port, the one with stricter guards applies, and neither if
-// each allows a client that the other rejects. Among equals the definition in force stays; at the
-// start the main file has priority, then the files in the order of their paths.
+// If two files define the same name and port, the one with stricter guards applies. Otherwise the
+// definition in force stays. At the start, the main file has priority, then the files in the order
+// of their paths, but neither applies if each allows a client that the other rejects.
 //
 // This class does no I/O and parses only files whose text has changed. app/config/reload.h reads
 // and watches the directory.

@@ -145,9 +145,8 @@ TEST_F(Files, that_claim_one_instance_leave_it_to_the_one_in_force) {
     EXPECT_EQ(in_force(contested), Lines{"shop 80 on 1"});
     EXPECT_EQ(contested.news,
               Lines{"a.json: the application 'Shop' is ignored, because an application with the "
-                    "same name and application-port is defined in m.json; give each its own name, "
-                    "or each instance its "
-                    "own port"});
+                    "same name and application-port is defined in m.json; remove one of them, or "
+                    "give each its own name or port"});
     EXPECT_EQ(contested.mistakes, contested.news);
     EXPECT_EQ(see(both).news, Lines{});
     // The holder changes its application: it is still the holder.
@@ -156,6 +155,22 @@ TEST_F(Files, that_claim_one_instance_leave_it_to_the_one_in_force) {
     const auto taken_over = see({{"a.json", object("Shop", 80, 2)}});
     EXPECT_EQ(in_force(taken_over), Lines{"Shop 80 on 2"});
     EXPECT_EQ(taken_over.mistakes, Lines{});
+}
+
+TEST_F(Files, keep_a_site_up_while_its_file_exists_under_two_names) {
+    const auto allowing = [](const std::string& network) {
+        return R"({"allow":[")" + network + R"("],)" + object("shop").substr(1);
+    };
+    const TextFile former{"m.json", allowing("10.0.0.1")};
+    const TextFile renamed{"a.json", allowing("10.0.0.2")};
+    const auto served = see({former}).applications;
+    ASSERT_EQ(served.size(), 1U);
+    for (int load = 0; load < 2; ++load) {
+        const auto both = see({renamed, former});
+        EXPECT_EQ(both.applications, served);
+        EXPECT_EQ(both.mistakes.size(), 1U);
+    }
+    EXPECT_EQ(see({renamed}).applications.at(0).options->allow.at(0), *parse_network("10.0.0.2"));
 }
 
 TEST_F(Files, may_each_hold_an_instance_of_one_application) {
