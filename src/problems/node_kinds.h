@@ -73,7 +73,8 @@ inline constexpr ProblemKind guards_lost{
     "guards-lost", ProblemSeverity::Warning, "The balancer has lost its record of guards",
     "The balancer's state was damaged or deleted, so an old file could bring back access that you "
     "revoked. A site that would be less protected than before rejects all clients. If the earlier "
-    "guards are unknown, the proxy keeps its whole configuration. Check each site with `scrimplb "
+    "guards are unknown, the proxy keeps its whole configuration, and if that is destroyed too, "
+    "every site rejects all clients. Check each site with `scrimplb "
     "set SITE` on a backend, and set any guard that is missing. Then run `scrimplb config unpin` "
     "on the balancer."};
 

@@ -187,6 +187,25 @@ class LostGuards(RevokedCase):
         self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
         self.assertNotIn("guards-lost", self.lb.codes())
 
+    def test_files_of_zeros_give_way_to_a_configuration_that_closes_the_sites(self):
+        self.lb.stop()
+        self.forget_on_backend()
+        target = pathlib.Path(self.lb.proxy.target)
+        for path in [target, *target.parent.glob(".*"), *self.state.rglob("*")]:
+            if path.is_file():
+                path.write_bytes(bytes(path.stat().st_size))
+        self.b2.start()
+        for _ in range(2):
+            self.lb.start()
+            self.lb.wait_problem("guards-lost", WEB, "scrimplb config unpin")
+            self.lb.wait_answer(403, source=OFFICE, headers=login("new"))
+            self.assertNotIn(b"\0", target.read_bytes())
+            self.assertEqual(self.admitted(), [])
+            self.lb.stop()
+        self.lb.start()
+        self.lb.must("config", "unpin")
+        self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
+
     def test_a_site_without_a_backend_stays_closed(self):
         self.b2.stop()
         self.lb.wait_answer(503)

@@ -184,7 +184,7 @@ Problem lost_guards_problem(const std::vector<std::string>& closed, bool is_hold
     const std::string effect =
         is_holding
             ? "The proxy keeps its configuration, and no change is applied."
-            : fmt::format("Sites that would be less protected than before reject all clients{}.",
+            : fmt::format("Sites that may be less protected than before reject all clients{}.",
                           closed.empty() ? "" : ": " + shortened_list(closed));
     return {
         &problems::guards_lost, "",

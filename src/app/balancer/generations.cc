@@ -117,11 +117,13 @@ void Generations::pin(const Generation& generation, const GenerationTexts& texts
 void Generations::unpin(Shown unpinned) {
     const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
     // An operator who only ends a rollback must not accept weaker guards by accident.
-    if (!is_pinned && routes_.registry().facts().ledger.lost_guards) {
+    if (const auto& lost = routes_.registry().facts().ledger.lost_guards; lost && !is_pinned) {
         const std::vector<std::string>& closed = routes_.registry().plan().weakened_sites;
         const std::string done =
             "the loss of guards is accepted: each site has the guards that its backends announce" +
-            (closed.empty() ? "" : "; now less protected than before: " + shortened_list(closed));
+            (closed.empty() || lost->closes_all
+                 ? ""
+                 : "; now less protected than before: " + shortened_list(closed));
         runtime::log_info(done);
         routes_.accept_lost_guards();
         return unpinned(done);

@@ -33,6 +33,8 @@ service::StartFacts read_start_facts(const Config& config, const FoundConfigs& f
                              read.error().message);
     }
     const std::string installed = read.value_or(found.target).value_or("");
+    facts.is_text_destroyed =
+        read && *read && (installed.empty() || installed.find('\0') != std::string::npos);
     const proxy::Generator& generator = generator_of(config);
     // It is empty if another program, such as the Go program, has written the file.
     const std::string generation =

@@ -103,8 +103,7 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
     const std::string site = domain + option.path;
     if (option.is_closed_by_loss) {
         return fmt::format(
-            "{0} rejects all clients, because {1} has lost its record of guards, and the site "
-            "would "
+            "{0} rejects all clients, because {1} has lost its record of guards, and the site may "
             "be less protected than before. Set its other guards again, or run `scrimplb config "
             "unpin` on {1}",
             site, balancer);

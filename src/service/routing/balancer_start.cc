@@ -20,7 +20,8 @@ bool has_any_guard(const RoutingTable& table) {
 
 BalancerStart::BalancerStart(std::int64_t unix_now, StartFacts facts)
     : settle_time_(facts.remembers_members ? remembered_table_settle : first_table_settle),
-      proxy_has_text_(facts.proxy_has_text) {
+      proxy_has_text_(facts.proxy_has_text),
+      is_text_destroyed_(facts.is_text_destroyed) {
     Result<RoutingTable> recorded = parse_guard_record(facts.guard_record);
     const bool is_recorded = recorded && !facts.is_record_outdated;
     if (recorded) served_ = *std::move(recorded);
@@ -34,7 +35,10 @@ BalancerStart::BalancerStart(std::int64_t unix_now, StartFacts facts)
     } else if (routing.lacks_changes && has_any_guard(served_)) {
         routing.lost_guards = {unix_now, std::move(facts.guard_record)};
     }
-    awaits_operator_ = routing.lost_guards && !parse_guard_record(routing.lost_guards->record);
+    if (routing.lost_guards && !parse_guard_record(routing.lost_guards->record)) {
+        routing.lost_guards->closes_all |= is_text_destroyed_;
+        awaits_operator_ = !routing.lost_guards->closes_all;
+    }
     if (facts.remembers_members || routing.lost_guards || !routing.records.sites.empty() ||
         !routing.records.rules.empty() || !routing.records.changes.empty())
         memory_ = std::move(routing);
@@ -43,8 +47,9 @@ BalancerStart::BalancerStart(std::int64_t unix_now, StartFacts facts)
 void BalancerStart::begin(Instant now, bool has_routes) {
     phase_ = proxy_has_text_ ? Phase::Alone : Phase::Serving;
     // If all backends were already gone, waiting protects no site. It would only keep renewed
-    // certificates from the proxy.
-    if (proxy_has_text_ && served_nothing_ && !has_routes) settled_at_ = now + confirmation_grace;
+    // certificates from the proxy. A proxy cannot even start with a destroyed text.
+    if (proxy_has_text_ && (is_text_destroyed_ || (served_nothing_ && !has_routes)))
+        settled_at_ = now + confirmation_grace;
 }
 
 void BalancerStart::handle_met(Instant now) {

@@ -3,7 +3,7 @@
 // A restart never replaces a working configuration with an empty one. If the proxy has one, it
 // stays until the node has met another member and has had a moment to learn of the others. If the
 // guards in that configuration are recorded nowhere else, it stays until an operator accepts their
-// loss.
+// loss. If that configuration is destroyed too, it is replaced with one that rejects all clients.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,7 @@ struct StartFacts {
     bool remembers_members = false;
     RoutingMemory routing{};
     bool proxy_has_text = false;
+    bool is_text_destroyed = false;  ///< A power cut leaves a file that is empty or has zeros.
     bool proxy_has_latest_generation = false;
     /// The guard record of the proxy's generation, or else of the latest one. It may be empty.
     std::string guard_record{};
@@ -76,6 +77,7 @@ class BalancerStart {
     Phase phase_ = Phase::Loading;
     Duration settle_time_;
     bool proxy_has_text_;
+    bool is_text_destroyed_;
     bool served_nothing_ = false;
     bool awaits_operator_ = false;
     bool probes_backends_ = false;

@@ -57,6 +57,16 @@ StartFacts facts_after(StoredMembers members, StoredRecord record, bool has_text
     return facts;
 }
 
+TEST(BalancerStart, replaces_a_destroyed_text_even_if_the_guards_are_unknown) {
+    for (const bool meets : {true, false}) {
+        StartFacts facts = facts_after(StoredMembers::Lost, StoredRecord::Missing, true, true);
+        facts.is_text_destroyed = true;
+        BalancerStart start(start_time, std::move(facts));
+        EXPECT_TRUE(start.take_memory().value().lost_guards.value().closes_all);
+        EXPECT_TRUE(first_rollout(start, meets));
+    }
+}
+
 void check_start(StoredMembers members, StoredRecord record, bool has_text, bool is_guarded) {
     SCOPED_TRACE(fmt::format("members {}, record {}, text {}, guarded {}",
                              static_cast<int>(members), static_cast<int>(record), has_text,

@@ -41,9 +41,14 @@ void find_conflicts(const RoutingTable& table, const SiteMemory& sites, Findings
 void find_lost_guards(Planning& planning, const RoutingTable& table, FindingsByRoute& findings) {
     const SiteLedger& ledger = planning.facts.ledger;
     if (!ledger.lost_guards) return;
+    auto weakened =
+        find_weakened(table, ledger.served_before_loss, ledger.lost_guards->since, ledger.sites);
+    if (ledger.lost_guards->closes_all) {
+        for (const Route& route : table.routes)
+            weakened[&route].insert(SiteKey::first_of(route.application).text());
+    }
     std::set<std::string> all;
-    for (auto& [route, sites] :
-         find_weakened(table, ledger.served_before_loss, ledger.lost_guards->since, ledger.sites)) {
+    for (auto& [route, sites] : weakened) {
         if (findings[route].has_conflict) continue;
         findings[route].is_weakened = true;
         all.merge(sites);
@@ -80,7 +85,8 @@ void review_guards(Planning& planning, const Claims& claims, RoutingTable& table
         if (decision.reason == GuardReason::LoginMissing)
             refuse_without_login(route, faults.at(&route).fix, planning.refusals);
         if (decision.access != SiteAccess::Closed) continue;
-        table.closed.push_back(place_of(route.application));
+        if (!is_stream(route.application.protocol))
+            table.closed.push_back(place_of(route.application));
         route.upstreams.clear();
     }
     std::erase_if(table.routes, [](const Route& route) { return route.upstreams.empty(); });

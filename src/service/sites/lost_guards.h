@@ -18,6 +18,8 @@ struct LostGuards {
     std::int64_t since = 0;  ///< Unix seconds.
     /// The render_guard_record() of the table that was served last. It is empty if that is unknown.
     std::string record{};
+    /// The record and the proxy's configuration are both lost, so every site is affected.
+    bool closes_all = false;
     friend bool operator==(const LostGuards&, const LostGuards&) = default;
 };
 

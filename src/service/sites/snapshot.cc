@@ -25,6 +25,7 @@ namespace scrimp::service {
 static void visit_fields(StructFields& json, LostGuards& lost) {
     json.required("since", lost.since);
     json.required("record", lost.record, any_text);
+    json.unless_empty("closes-all", lost.closes_all);
 }
 
 static void visit_fields(StructFields& json, SnapshotStamp& stamp) {
