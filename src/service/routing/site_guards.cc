@@ -79,6 +79,10 @@ GuardDecision decide_guards(const GuardFacts& facts, const RoutingPolicy& policy
     if (facts.lacks_changes) return close(ChangesMissing);
     if (facts.findings.is_weakened) reject_all(RecordLost);
     if (facts.findings.has_conflict) reject_all(Conflict);
+    // A custom template may not implement `deny`, with which a site rejects all clients.
+    if (refuses_everybody(*decision.options) &&
+        std::ranges::count(policy.unheeded, option_key::deny) > 0)
+        return close(decision.reason);
 
     // No request passes an authentication service that cannot reject it.
     if (facts.findings.login == LoginState::AllowsEveryone)
