@@ -196,15 +196,16 @@ class LostGuards(RevokedCase):
                 path.write_bytes(bytes(path.stat().st_size))
         self.b2.start()
         for _ in range(2):
+            self.lb.crash()
+            (self.state / "history" / "index.json").write_bytes(bytes(100))
             self.lb.start()
             self.lb.wait_problem("guards-lost", WEB, "scrimplb config unpin")
             self.lb.wait_answer(403, source=OFFICE, headers=login("new"))
             self.assertNotIn(b"\0", target.read_bytes())
             self.assertEqual(self.admitted(), [])
-            self.lb.stop()
-        self.lb.start()
         self.lb.must("config", "unpin")
         self.lb.wait_answer(200, source=OFFICE, headers=login("old"))
+        self.assertFalse({"guards-lost", "pin-lost"} & set(self.lb.codes()))
 
     def test_a_site_without_a_backend_stays_closed(self):
         self.b2.stop()

@@ -115,9 +115,12 @@ void Generations::pin(const Generation& generation, const GenerationTexts& texts
 }
 
 void Generations::unpin(Shown unpinned) {
-    const bool is_pinned = !history_.pinned().empty() || !history_.lost_pin().empty();
+    const auto& lost = routes_.registry().facts().ledger.lost_guards;
+    // If all stored configurations were destroyed, no rollback is left to end.
+    const bool may_be_pinned = !history_.lost_pin().empty() && !(lost && lost->closes_all);
+    const bool is_pinned = !history_.pinned().empty() || may_be_pinned;
     // An operator who only ends a rollback must not accept weaker guards by accident.
-    if (const auto& lost = routes_.registry().facts().ledger.lost_guards; lost && !is_pinned) {
+    if (lost && !is_pinned) {
         const std::vector<std::string>& closed = routes_.registry().plan().weakened_sites;
         const std::string done =
             "the loss of guards is accepted: each site has the guards that its backends announce" +
@@ -126,7 +129,10 @@ void Generations::unpin(Shown unpinned) {
                  : "; now less protected than before: " + shortened_list(closed));
         runtime::log_info(done);
         routes_.accept_lost_guards();
-        return unpinned(done);
+        if (history_.lost_pin().empty()) return unpinned(done);
+        return history_.set_pinned("", [done, unpinned](const Result<void>& kept) {
+            unpinned(kept.map([&done] { return done; }));
+        });
     }
     if (!is_pinned) return unpinned(fail("no generation is pinned"));
     history_.set_pinned("", [this, unpinned = std::move(unpinned)](const Result<void>& kept) {
