@@ -173,8 +173,16 @@ TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::ValuesIn(model::seeds(60)));
-// In this run, a balancer remembers a machine that has given a guarded site up in the meantime.
-INSTANTIATE_TEST_SUITE_P(RareSeeds, ClosedPlacesOfAnyCluster, testing::Values(std::uint64_t{704}));
+INSTANTIATE_TEST_SUITE_P(
+    RareSeeds, ClosedPlacesOfAnyCluster,
+    testing::ValuesIn(std::initializer_list<std::uint64_t>{
+        704,     // A balancer remembers a machine that has given a guarded site up in the meantime.
+        2340,    // Two balancers each learn of a change late.
+        1040,    // A withdrawn rule has an unreadable twin with dependents.
+        2349,    // A balancer remembers a member's list from before a `release`.
+        101028,  // A released rule has an unreadable twin with an offline holder.
+        101340,  // One member changes a withdrawn rule that another still has.
+    }));
 
 }  // namespace
 }  // namespace scrimp::service

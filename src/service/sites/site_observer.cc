@@ -43,13 +43,40 @@ bool is_same_program(const Application& a, const Application& b) {
 /// `now` is 0 if the time of the change is not known. A peer that saw a change must win against a
 /// few of those, also if the previous change was in the same second.
 std::int64_t next_version(std::int64_t version, std::int64_t now) {
-    constexpr std::int64_t seen_step = 10;
-    return now == 0 ? version + 1 : std::max(version + seen_step, now * versions_per_second);
+    constexpr std::int64_t unseen_step = 5;
+    constexpr std::int64_t seen_step = 4 * unseen_step;
+    return now == 0 ? version + unseen_step
+                    : std::max(version + seen_step, now * versions_per_second);
+}
+
+const std::string& name_of_member(const std::string& dependent) {
+    return dependent;
+}
+
+const std::string& name_of_member(const std::pair<const std::string, RuleRecord::Holder>& holder) {
+    return holder.first;
+}
+
+/// Removes the members that only `ended` ties to its unreadable twin (see rule_keys()). `list` is
+/// either the holders or the dependents.
+void remove_from_twin(SiteState& site, const RuleRecord& ended, auto RuleRecord::* list) {
+    const auto twin = site.rules.find(unreadable_rule);
+    if (twin == site.rules.end() || guard_level(*ended.application.options) <= 1) return;
+    auto members = ended.*list;
+    for (const auto& [key, other] : site.rules) {
+        if (other.is_withdrawn || guard_level(*other.application.options) <= 1) continue;
+        for (const auto& each : other.*list) members.erase(name_of_member(each));
+    }
+    RuleRecord& rule = twin->second;
+    std::size_t removed = 0;
+    for (const auto& each : members) removed += (rule.*list).erase(name_of_member(each));
+    if (removed > 0 && rule.version > 0) rule.version = std::max(rule.version + 1, ended.version);
 }
 
 void withdraw_rule(SiteState& site, RuleRecord& rule, std::int64_t version) {
     if (std::exchange(rule.is_withdrawn, true)) return;
     rule.version = version;
+    remove_from_twin(site, rule, &RuleRecord::dependents);
     rule.dependents = rule.dependents_around = {};
     site.has_news = true;
 }
@@ -141,7 +168,9 @@ struct SiteObserver {
     /// Gives a rule in force a new version, so that a peer that was away learns who relies on it.
     void renew(RuleRecord& rule) {
         if (rule.is_withdrawn || rule.version == 0) return;
-        rule.version = next_version(rule.version, present.catches_up_since ? 0 : present.now);
+        // Only the dependents are new, so this must not outweigh a change that a peer saw late.
+        rule.version =
+            present.catches_up_since ? rule.version + 1 : next_version(rule.version, present.now);
         site.has_news = true;
     }
 
@@ -301,6 +330,11 @@ struct SiteObserver {
 
 void record_announced_rule(const SiteMemory::Present& present, const Announcer& announced,
                            RuleRecord record, SiteState& site) {
+    // The list of a remembered member may be older than the `release` that has cleared its guard.
+    const auto change = site.changes.find(record.key);
+    if (!announced.is_current && !site.rules.contains(record.key) && change != site.changes.end() &&
+        change->second.in_force() == nullptr)
+        return;
     const auto [known, is_new] = site.rules.try_emplace(record.key, record);
     RuleRecord& rule = known->second;
     const std::string& member = *announced.member;
@@ -415,6 +449,13 @@ void SiteMemory::update(const Present& present) {
 }
 
 void SiteMemory::record_rules(const Present& present, std::vector<AnnouncedRule> rules) {
+    // A holder that only repeats its value must not replace the new value of another member.
+    std::ranges::stable_partition(rules, [this](const AnnouncedRule& each) {
+        const auto& known = at(SiteKey::first_of(each.rule.application)).rules;
+        const auto rule = known.find(each.rule.key);
+        return rule != known.end() && rule->second.is_withdrawn &&
+               rule->second.holders.contains(*each.announcer.member);
+    });
     std::set<std::tuple<const std::string*, SiteKey, std::string>> recorded;
     for (auto& [announcer, rule] : rules) {
         const SiteKey site = SiteKey::first_of(rule.application);
@@ -450,6 +491,7 @@ bool SiteMemory::release(std::int64_t now, std::string_view subject) {
             const bool is_meant = is_vacancy || is_served || is_called(rule.application, subject);
             if (!is_meant || rule.is_announced) continue;
             withdraw_rule(site, rule, release_version(rule.version));
+            remove_from_twin(site, rule, &RuleRecord::holders);
             rule.holders.clear();
         }
         if (is_vacancy && site.is_vacant())
