@@ -182,6 +182,7 @@ INSTANTIATE_TEST_SUITE_P(
         2349,    // A balancer remembers a member's list from before a `release`.
         101028,  // A released rule has an unreadable twin with an offline holder.
         101340,  // One member changes a withdrawn rule that another still has.
+        201742,  // A site ends and returns while one balancer is stopped.
     }));
 
 }  // namespace

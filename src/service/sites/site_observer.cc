@@ -87,7 +87,7 @@ void end_site(SiteState& site, std::int64_t now, std::int64_t version) {
     site.has_news = true;
     for (auto& [key, rule] : site.rules) {
         if (rule.is_by_name()) continue;
-        withdraw_rule(site, rule, std::max(rule.version + 1, version));
+        withdraw_rule(site, rule, std::max(next_version(rule.version, 0), version));
         rule.holders.clear();
     }
 }
