@@ -28,6 +28,19 @@ bool has_revoked_user(const RuleRecord& rule, const SiteMemory& sites) {
            found->change.history.revokes_any(digests_of(*rule.application.options));
 }
 
+/// Returns the options that the backend itself announces for this application, if they have a
+/// guard.
+const Options* announced_guards(const AnnouncedBackend& backend, const Application& application) {
+    const std::vector<Application>& all = backend.announced().applications;
+    for (const auto& each :
+         std::ranges::equal_range(all, application.name, {}, &Application::name)) {
+        if (each.application_port == application.application_port && has_guard(*each.options) &&
+            SiteKey::all_of(each) == SiteKey::all_of(application))
+            return &*each.options;
+    }
+    return nullptr;
+}
+
 class ClaimCollector {
   public:
     explicit ClaimCollector(Planning& planning)
@@ -172,6 +185,8 @@ class ClaimCollector {
                                    health.of_target(application, endpoint, condition, seen)});
         candidates_.push_back({&application, &name, prospect, fitness.damped,
                                endpoint.ip != backend.endpoint.ip, endpoint});
+        if (backend.changed && awaits_changes_of(facts_, name))
+            candidates_.back().unmerged = announced_guards(backend, application);
     }
 
     void add_vacant_sites() {

@@ -226,7 +226,9 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
         if (each->is_device && each->prospect == Prospect::Restarting) {
             entry.device_expected_until = now + primary_start_longest;
         }
-        const Options& options = *each->application->options;
+        // No later change would replace a value that was merged with an outdated one.
+        const Options& options =
+            each->unmerged != nullptr ? *each->unmerged : *each->application->options;
         if (!has_guard(options)) continue;
         record.guards.push_back(place_with(*each->application, place_options(options)));
         record.primary_member = *each->member;

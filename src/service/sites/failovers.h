@@ -104,6 +104,8 @@ class Failovers {
         bool is_damped = false;
         bool is_device = false;  ///< It runs on another machine, whose ports are not probed.
         Endpoint endpoint{};
+        /// Its announced options, while the changes that explain them are not fetched.
+        const Options* unmerged = nullptr;
     };
     /// Returns since when the member has been in the cluster, or nothing if it is not a member.
     using MemberSince = std::function<std::optional<Instant>(const std::string& member)>;
