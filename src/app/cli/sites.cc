@@ -20,9 +20,10 @@ namespace {
 
 constexpr const char* serve_footer =
     "If several machines serve the same domain, requests are load balanced between them.\n"
-    "Running serve again replaces all of the site's options, but does not bring back a value that\n"
-    "`scrimplb set` has replaced. If you omit a guard, it asks at a terminal, and keeps the guard\n"
-    "in a script. To give an option several values, repeat its flag or use JSON.\n"
+    "Running serve again replaces all of the site's options. In a script, it keeps a guard that\n"
+    "you omit, and does not bring back a value that `scrimplb set` has replaced. At a terminal,\n"
+    "it asks before it drops a guard or allows somebody whom `set` has locked out.\n"
+    "To give an option several values, repeat its flag or use JSON.\n"
     "To read passwords or headers from a file, give file:PATH as the value.\n"
     "Exit status 3 means that a guard or password is not in force as typed, that the site could\n"
     "not be tested through every balancer, or that the old port may still be handling requests.\n"

@@ -18,7 +18,7 @@ TEST(ServeCommand, for_all_backends_includes_a_guard_unless_it_is_already_in_for
     service::SiteMemory changes;
     const auto records_allow = [&changes](const service::Application& served) {
         return std::ranges::any_of(
-            serve_command(served, changes, {}, true).set,
+            serve_command(served, changes, {}, true, false).set,
             [](const service::FileValue& each) { return each.place.option.key == "allow"; });
     };
     EXPECT_TRUE(records_allow(guarded));

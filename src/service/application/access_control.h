@@ -3,7 +3,7 @@
 // no login, since browsers send none. With `satisfy` `any`, either `allow` or the login is enough.
 //
 // Other differences among the backends of one application are settled by a vote
-// (service/routing/route_builder.h). A guard is not: one backend without it, or with a weaker one,
+// (service/routing/site_options.h). A guard is not: one backend without it, or with a weaker one,
 // must not open the others.
 #pragma once
 

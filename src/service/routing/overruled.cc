@@ -68,7 +68,7 @@ std::vector<OverruledOption> overruled_options(const RoutingPlan& plan, const st
                                                const Domain& domain, std::int64_t port) {
     std::vector<OverruledOption> found;
     if (const auto superseded = plan.superseded.find(member); superseded != plan.superseded.end()) {
-        for (const auto& [option, origin, is_weaker] : superseded->second) {
+        for (const auto& [option, origin, is_weaker, value] : superseded->second) {
             const SiteKey& site = option.site;
             if (site.listen_port() == port && (site.domain.empty() || site.domain == domain.text()))
                 found.push_back({site.path, option.key, {}, origin, is_weaker});
