@@ -300,8 +300,9 @@ TEST(SimulatedChanges, never_bring_back_an_older_value_and_converge) {
 TEST(SimulatedChanges, handle_the_rare_sequences_of_longer_runs) {
     // 45: a backend has the value that lost a conflict. 226: a path inherits a removed password.
     // 370, 1461: a conflict ends while its backends are offline. 3079: a balancer is replaced
-    // during a fetch. 107427: a primary fails before its change is fetched.
-    for (const unsigned seed : {45U, 226U, 370U, 1461U, 3079U, 107427U}) {
+    // during a fetch. 107427: a primary fails before its change is fetched. 308997: two primaries
+    // disagree when they fail.
+    for (const unsigned seed : {45U, 226U, 370U, 1461U, 3079U, 107427U, 308997U}) {
         ChangeSimulation(seed).run();
         ASSERT_FALSE(HasFailure()) << seed;
     }

@@ -26,6 +26,25 @@ void track_since(Instant now, bool holds, Instant& since) {
     since = holds ? std::min(since, now) : never;
 }
 
+/// The guarded places of each member and application port.
+using GuardsByTarget = std::map<std::pair<std::string, std::uint16_t>, std::set<Application>>;
+
+/// apply_changes() reads places with the same port as one backend's paths. Primaries that disagree
+/// therefore get different ports, to which nothing connects.
+std::vector<Application> with_distinct_ports(const GuardsByTarget& guards) {
+    std::vector<Application> all;
+    std::set<std::set<Application>> listed;
+    std::set<std::uint16_t> used;
+    for (const auto& [target, places] : guards) {
+        if (!listed.insert(places).second) continue;
+        std::uint16_t port = target.second;
+        while (port == 0 || !used.insert(port).second) ++port;
+        for (const Application& place : places) all.emplace_back(place).application_port = port;
+    }
+    sort_and_deduplicate(all);
+    return all;
+}
+
 }  // namespace
 
 Prospect prospect_of(const Condition& announced, const Observation& seen, bool is_confirmed,
@@ -221,7 +240,7 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
     }
     if (!entry.has_primary) return;
     entry.device_expected_until = Instant::min();
-    record.guards.clear();
+    GuardsByTarget guards;
     for (const Candidate* const each : primaries.all) {
         if (each->is_device && each->prospect == Prospect::Restarting) {
             entry.device_expected_until = now + primary_start_longest;
@@ -230,10 +249,11 @@ void Failovers::observe(Instant now, Entry& entry, const Group& primaries, const
         const Options& options =
             each->unmerged != nullptr ? *each->unmerged : *each->application->options;
         if (!has_guard(options)) continue;
-        record.guards.push_back(place_with(*each->application, place_options(options)));
+        guards[{*each->member, each->application->application_port}].insert(
+            place_with(*each->application, place_options(options)));
         record.primary_member = *each->member;
     }
-    sort_and_deduplicate(record.guards);
+    record.guards = with_distinct_ports(guards);
 }
 
 bool Failovers::needs_standby(Instant now, const Entry& entry, const Group& primaries) {

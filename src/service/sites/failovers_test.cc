@@ -277,6 +277,25 @@ TEST_F(Failover, keeps_the_decision_and_the_guards_of_a_lost_primary_across_a_re
     EXPECT_EQ(options().allow, shops.at("standby").options->allow);
 }
 
+TEST_F(Failover, keeps_the_guards_of_two_lost_primaries_on_a_site_with_changes) {
+    shops.at("primary") = shop_with({{"allow", {"10.1.0.0/16", "10.2.0.0/16"}}});
+    shops.at("second") = shop_with({{"allow", {"10.2.0.0/16", "10.3.0.0/16"}}});
+    shops.at("standby") = shop_with({{"standby", true}, {"allow", {"10.0.0.0/8"}}});
+    const OptionChange change{.application = shop_with({{"body-limit", "1m"}}),
+                              .key = "body-limit",
+                              .writer = "w",
+                              .version = 1};
+    registry.update(now, [&](RoutingFacts& facts) {
+        return facts.ledger.sites.merge({&change, 1});
+    });
+    hear("second");
+    begin();
+    registry.handle_event(now, event_of(Change::Failed, "second", address_of("second"), {}));
+    hear("primary", {}, Change::Failed);
+    EXPECT_EQ(serving(), "standby");
+    EXPECT_EQ(options().allow, std::vector{*parse_network("10.2.0.0/16")});
+}
+
 TEST_F(Failover, reports_a_standby_that_is_gone_but_not_one_that_gives_up_the_role) {
     begin();
     hear("standby", {}, Change::Left);
