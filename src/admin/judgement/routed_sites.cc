@@ -118,14 +118,12 @@ void judge_served(Site& site, const Situation& situation, const RouteRow& route)
         site.set_served_anyway(visit);
     } else if (reports_standby) {
         site.set(Degraded, site.standby.problem);
-    } else if (has_fault) {
+    } else if (has_fault || (cause < SiteCause::TakenOut && !has_failures && !visit)) {
         set_root_problem(site, Degraded, situation, route);
     } else if (has_failures) {
         site.set(Degraded, requests_problem(situation, route, false));
     } else if (visit) {
         site.set(Degraded, visit);
-    } else if (cause < SiteCause::TakenOut) {
-        set_root_problem(site, Degraded, situation, route);
     } else if (route.certificate_fault) {
         site.set(Degraded, route.certificate_fault);
     } else if (cause == SiteCause::TakenOut) {

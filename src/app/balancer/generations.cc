@@ -131,7 +131,7 @@ void Generations::unpin(Shown unpinned) {
         routes_.accept_lost_guards();
         if (history_.lost_pin().empty()) return unpinned(done);
         return history_.set_pinned("", [done, unpinned](const Result<void>& kept) {
-            unpinned(kept.map([&done] { return done; }));
+            unpinned(kept ? Result<std::string>(done) : tl::unexpected(kept.error()));
         });
     }
     if (!is_pinned) return unpinned(fail("no generation is pinned"));

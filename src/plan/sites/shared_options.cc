@@ -73,9 +73,10 @@ std::string applying_command(const std::string& site, const std::string& key,
     } else if (std::ranges::count(service::file_keys(), key) > 0) {
         words += " FILE";
     } else {
-        for (const Json& each : value.is_array() ? value : Json::array({value}))
-            words +=
-                " " + shell_quoted(each.is_string() ? each.get<std::string>() : json_text(each));
+        for (const Json& each : value.is_array() ? value : Json::array({value})) {
+            const std::string word = each.is_string() ? each.get<std::string>() : json_text(each);
+            words += " " + shell_quoted(word);
+        }
     }
     return "scrimplb " + words;
 }
