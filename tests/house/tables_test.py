@@ -21,11 +21,12 @@ def last_name(qualified):
 
 
 def names_not_in_their_headers(text, read):
+    moved = dict(re.findall(r"(?m)^([\w/.]+)=(.+)$", read_file("cmake/public_headers.txt")))
     for cells in rows(text):
         headers = re.findall(r"`([\w/]+\.h)`", cells[-1])
         if not headers:
             continue
-        contents = "\n".join(read(f"src/{header}") for header in headers)
+        contents = "\n".join(read(f"src/{moved.get(header, header)}") for header in headers)
         for name in re.findall(r"`(\w+::[\w:<=>]+)`", cells[1]):
             if last_name(name) not in contents:
                 yield f"{cells[0]}: no '{name}' in {', '.join(headers)}"

@@ -25,8 +25,8 @@ constexpr int evaluation_pause_factor = 4;
 
 /// Adds the fix that `status` gives for a rejection of this kind. Other reasons name their own.
 void add_fix(plan::Rejection& rejection) {
-    const Problem problem =
-        admin::refusal_problem({.reason = rejection.reason, .kind = rejection.kind});
+    const Problem problem = admin::refusal_problem(
+        {.member_name = {}, .application = {}, .reason = rejection.reason, .kind = rejection.kind});
     if (problem.is(problems::site_rejected)) return;
     rejection.reason = join_sentences(as_sentence(rejection.reason), problem.fix);
 }
