@@ -170,7 +170,8 @@ TEST_F(Files, keep_a_site_up_while_its_file_exists_under_two_names) {
         EXPECT_EQ(both.applications, served);
         EXPECT_EQ(both.mistakes.size(), 1U);
     }
-    EXPECT_EQ(see({renamed}).applications.at(0).options->allow.at(0), *parse_network("10.0.0.2"));
+    EXPECT_EQ(see({renamed}).applications.at(0).options->allow.at(0),
+              parse_network("10.0.0.2/32").value());
 }
 
 TEST_F(Files, may_each_hold_an_instance_of_one_application) {
