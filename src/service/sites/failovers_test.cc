@@ -285,9 +285,8 @@ TEST_F(Failover, keeps_the_guards_of_two_lost_primaries_on_a_site_with_changes) 
                               .key = "body-limit",
                               .writer = "w",
                               .version = 1};
-    registry.update(now, [&](RoutingFacts& facts) {
-        return facts.ledger.sites.merge({&change, 1});
-    });
+    registry.update(now,
+                    [&](RoutingFacts& facts) { return facts.ledger.sites.merge({&change, 1}); });
     hear("second");
     begin();
     registry.handle_event(now, event_of(Change::Failed, "second", address_of("second"), {}));

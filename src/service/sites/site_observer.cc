@@ -59,7 +59,7 @@ std::string name_of_member(const std::pair<const std::string, RuleRecord::Holder
 
 /// Removes the members that only `ended` ties to its unreadable twin (see rule_keys()). `list` is
 /// either the holders or the dependents.
-void remove_from_twin(SiteState& site, const RuleRecord& ended, auto RuleRecord::*list) {
+void remove_from_twin(SiteState& site, const RuleRecord& ended, auto RuleRecord::* list) {
     const auto twin = site.rules.find(unreadable_rule);
     if (twin == site.rules.end() || guard_level(*ended.application.options) <= 1) return;
     auto members = ended.*list;
@@ -120,8 +120,8 @@ bool announces_rule(const Announcer& announced, const RuleRecord& rule) {
 }
 
 bool has_member(std::span<const Announcer* const> announced, const std::string& member) {
-    return std::ranges::binary_search(
-        announced, member, {}, [](auto* each) -> auto& { return *each->member; });
+    return std::ranges::binary_search(announced, member, {},
+                                      [](auto* each) -> auto& { return *each->member; });
 }
 
 /// Updates the record of one site from the announcements that concern it.
