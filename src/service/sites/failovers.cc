@@ -361,6 +361,8 @@ bool Failovers::fails_back(Instant now, Entry& entry, const Group& primaries, co
         all_agree = all_agree && agrees;
         is_due = is_due || (agrees && primaries.can_serve());
     }
+    // A request may have begun since the last check, so only a later one proves the standby idle.
+    if (entry.failback_due_since == never) entry.idle_until = Instant::min();
     track_since(now, is_due, entry.failback_due_since);
     entry.is_overdue = has_passed(now, entry.failback_due_since, failback_overdue);
     if (!is_due || now >= entry.idle_until) return false;

@@ -64,7 +64,8 @@ struct FailoverScene {
     void pass(Duration time) {
         const Instant until = now + time;
         while (now < until) {
-            const Instant step = std::min<Instant>(now + 1s, until);
+            // A failback needs a check of the standby after it has become due.
+            const Instant step = std::min<Instant>(now + (until - now > 2s ? 1000ms : 10ms), until);
             registry.update(now, [&](RoutingFacts& facts) {
                 return facts.ledger.failovers.handle_check(
                     now, {complete_since,
@@ -293,6 +294,20 @@ TEST_F(Failover, keeps_the_guards_of_two_lost_primaries_on_a_site_with_changes) 
     hear("primary", {}, Change::Failed);
     EXPECT_EQ(serving(), "standby");
     EXPECT_EQ(options().allow, std::vector{*parse_network("10.2.0.0/16")});
+}
+
+TEST_F(Failover, does_not_trust_a_check_from_before_the_failback_was_due) {
+    begin();
+    hear("primary", drained);
+    pass(1s);
+    const Application& shop = shops.at("primary");
+    registry.handle_event(now, event_of(Change::Updated, "primary", address_of("primary"),
+                                        encode_metadata(Role::Backend, {shop})->bytes));
+    now += 500ms;
+    registry.handle_deadline(now);
+    EXPECT_EQ(serving(), "standby");
+    pass(1s);
+    EXPECT_EQ(serving(), "primary");
 }
 
 TEST_F(Failover, reports_a_standby_that_is_gone_but_not_one_that_gives_up_the_role) {
