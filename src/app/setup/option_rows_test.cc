@@ -264,7 +264,8 @@ TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper)
         announce(balancer_, "b2", {plain("shop")});
         EXPECT_TRUE(
             service::is_standby(balancer_.registry.members().applications_of("b1").front()));
-        EXPECT_EQ(options_of_shop(table), service::Options{}) << "it describes one backend";
+        EXPECT_EQ(options_of_shop(balancer_.registry.table()), service::Options{})
+            << "it describes one backend";
         return;
     }
     if (shop_.options->shared_data) {
