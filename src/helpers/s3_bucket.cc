@@ -8,11 +8,11 @@
 #include <map>
 #include <optional>
 
-#include <nettle/md5.h>
 #include <nettle/sha2.h>
 
 #include "base/backoff.h"
 #include "base/bytes.h"
+#include "base/md5.h"
 #include "base/sha256.h"
 #include "base/strings.h"
 #include "helpers/http.h"
@@ -37,16 +37,6 @@ constexpr int pages_max = 10;
 bool is_momentary(int status) {
     return status == status::too_many_requests ||
            (status >= status::server_error && status != status::not_implemented);
-}
-
-/// As the header `Content-MD5` has it (RFC 1864).
-std::string md5_base64(std::string_view text) {
-    md5_ctx context;
-    md5_init(&context);
-    md5_update(&context, text.size(), reinterpret_cast<const std::uint8_t*>(text.data()));
-    std::array<std::uint8_t, MD5_DIGEST_SIZE> digest{};
-    md5_digest(&context, digest.size(), digest.data());
-    return base64_encode(std::as_bytes(std::span(digest)));
 }
 
 constexpr std::string_view algorithm = "AWS4-HMAC-SHA256";
@@ -151,7 +141,7 @@ S3Result<std::string> S3Bucket::write(const std::string& key, const std::string&
                                       const HttpHeaders& condition) {
     HttpHeaders headers = condition;
     // Buckets with Object Lock take nothing without a checksum, and this one every store knows.
-    headers.emplace_back("Content-MD5", md5_base64(text));
+    headers.emplace_back("Content-MD5", base64_encode(md5(text)));
     const auto response = send(
         {"s3:PutObject", key},
         {.method = "PUT", .url = url_of(place_, key), .headers = std::move(headers), .body = text});
