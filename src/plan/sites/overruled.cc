@@ -104,8 +104,8 @@ std::string overruled_text(const service::OverruledOption& option, const std::st
     if (option.is_closed_by_loss) {
         return fmt::format(
             "{0} rejects all clients, because {1} has lost its record of guards, and the site may "
-            "be less protected than before. Set its other guards again, or run `scrimplb config "
-            "unpin` on {1}",
+            "be less protected than before. Set its other guards again. If it stays closed, run "
+            "`scrimplb config unpin` on {1}",
             site, balancer);
     }
     if (!option.changed.empty()) {
