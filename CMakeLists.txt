@@ -140,7 +140,8 @@ if(SCRIMP_PROGRAMS)
     # Only our programs use CLI11. A program that links the library has its own command line.
     scrimp_module(app/activator LIBRARY app_activator LINKS app/balancer WITH CLI11::CLI11)
     scrimp_module(app/tunnel_helper LIBRARY app_tunnel_helper LINKS app/config)
-    scrimp_module(app/cli LIBRARY app_cli LINKS app/daemon app/setup WITH CLI11::CLI11)
+    scrimp_module(app/cli LIBRARY app_cli LINKS app/daemon app/setup
+                  WITH CLI11::CLI11 ${QRCODEGEN_LIBRARY})
     # Only scrimplb-containers reads YAML and TOML, so the library does not depend on libyaml.
     scrimp_module(text/formats LIBRARY text_formats LINKS text WITH ${YAML_LIBRARY})
     scrimp_module(app/containers LIBRARY containers

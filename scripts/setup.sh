@@ -10,7 +10,7 @@ case $release in
     *) boost_packages=(libboost{,-json,-url}-dev) ;;
 esac
 library_packages=("${boost_packages[@]}" libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
-    libcurl4-openssl-dev libexpat1-dev libpsl-dev libyaml-dev)
+    libcurl4-openssl-dev libexpat1-dev libpsl-dev libqrcodegen-dev libyaml-dev)
 build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
 clang_packages=(clang-19 lld-19)

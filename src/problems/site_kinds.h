@@ -140,6 +140,12 @@ inline constexpr ProblemKind option_superseded{
     "`scrimplb set SITE` shows the values in force. To use another value, run `scrimplb set SITE "
     "KEY VALUE`."};
 
+inline constexpr ProblemKind lan_rejected{
+    "lan-rejected", ProblemSeverity::Note, "`allow` rejects devices in the local network",
+    "A list with only the network's IPv4 addresses rejects the devices that prefer IPv6. The word "
+    "[`lan`](access-control.md#the-local-network) covers both. It matches nobody on a rented "
+    "server, whose neighbors are strangers."};
+
 inline constexpr ProblemKind option_conflict{
     "option-conflict", ProblemSeverity::Warning, "An option was changed on two machines at once",
     "Neither machine knew of the other's change, for example because it was offline. The stricter "
@@ -194,6 +200,6 @@ inline constexpr std::array site_kinds{
     &site_drained,      &site_conflict,        &site_not_allowed,     &site_rejected,
     &guards_differ,     &auth_allows_everyone, &standby_active,       &failback_needed,
     &standby_down,      &maintenance,          &option_superseded,    &option_conflict,
-    &balancers_differ,  &app_untrusted};
+    &balancers_differ,  &app_untrusted,        &lan_rejected};
 
 }  // namespace scrimp::problems

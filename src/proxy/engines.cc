@@ -25,15 +25,25 @@
 #include "proxy/nginx/tls.h"
 #include "proxy/nginx/traffic_reader.h"
 #include "proxy/nginx/verify.h"
+#include "service/table/lan.h"
 
 namespace scrimp::proxy {
+namespace {
+
+template <auto render>
+Result<Rendered> resolving_lan(const service::RoutingTable& table, const RenderOptions& options) {
+    return service::uses_lan(table) ? render(service::with_lan_resolved(table), options)
+                                    : render(table, options);
+}
+
+}  // namespace
 
 const std::string_view usual_proxy = "nginx";
 
 std::span<const Generator> generators() {
     static const std::array<Generator, 5> rows = {
         Generator{.name = "caddy",
-                  .render = render_caddy,
+                  .render = resolving_lan<render_caddy>,
                   .default_check_command = {"scrimplb", "check-caddy", "{candidate}", "{target}"},
                   .default_reload_command = {"caddy", "reload", "--force", "--config", "{target}"},
                   .serves_generation = true,
@@ -50,10 +60,11 @@ std::span<const Generator> generators() {
                   .socket_fault = caddy_socket_fault,
                   .packaged_target = "scrimplb.json"},
         Generator{.name = "custom",
-                  .render = render_custom,
+                  .render = resolving_lan<render_custom>,
                   .default_check_command = {},
                   .default_reload_command = {},
                   .serves_generation = false,
+                  .lacks = lacks_custom,
                   .takes_template = true},
         Generator{.name = default_generator,
                   .render = render_dummy,
@@ -61,7 +72,7 @@ std::span<const Generator> generators() {
                   .default_reload_command = {},
                   .serves_generation = false},
         Generator{.name = "haproxy",
-                  .render = render_haproxy,
+                  .render = resolving_lan<render_haproxy>,
                   .default_check_command = {"scrimplb", "check-haproxy", "{candidate}", "{target}"},
                   .default_reload_command = {"systemctl", "reload", "haproxy"},
                   // The unit's reload checks the configuration once more.
@@ -85,7 +96,7 @@ std::span<const Generator> generators() {
                   .finds_key = true,
                   .packaged_target = "scrimplb.cfg"},
         Generator{.name = "nginx",
-                  .render = render_nginx,
+                  .render = resolving_lan<render_nginx>,
                   .default_check_command = {"scrimplb", "check-nginx", "{candidate}", "{target}"},
                   .default_reload_command = {"systemctl", "reload", "nginx"},
                   // The unit's reload runs `nginx -s reload`, which reads everything once more.
@@ -102,6 +113,7 @@ std::span<const Generator> generators() {
                   .learn = learn_nginx_http,
                   .reads_proxy_protocol = true,
                   .holds_requests = true,
+                  .applies_bans = true,
                   .hears_grpc_in_clear = false,
                   .traffic = nginx_traffic(),
                   .hide_secrets = hide_nginx_secrets,
@@ -144,6 +156,7 @@ bool shows_guards(std::string_view generator, std::string_view text) {
     constexpr auto signs = std::to_array<std::pair<std::string_view, std::string_view>>({
         {"nginx", "  deny "},
         {"nginx", "return 403;"},
+        {"nginx", "location @scrimp_stranger "},
         {"nginx", "auth_basic_user_file "},
         {"nginx", "auth_request /.well-known/scrimplb/login/"},
         {"haproxy", "acl scrimp_denied "},

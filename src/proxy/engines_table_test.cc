@@ -47,6 +47,8 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {basic_auth,
          {R"(["joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"])",
           R"(["joe:$6$salt$wZU8LXJfJJqoagopbB7RuK6JEotEMZ0CQDy0phpPAuLMYQFcmf6L6BdAbs/Q7w7o1qsZ9pFqFVY4yuUSWgaYt1"])"}},
+        {share, {R"(["gran:0123456789abcdef0123456789abcdef"])", "[]"}},
+        {bots, {R"("block")", R"("challenge")"}},
         {skip_auth_preflight, {"true"}},
         {www, {R"("add")", R"("remove")"}},
         {redirects, {R"([{"from":"/a","to":"https://b.example/?c","status":308}])"}},

@@ -362,11 +362,12 @@ Result<Json> network(const Json& typed) {
     const std::string_view whole = plain;
     const auto address = parse_ip(trimmed(whole.substr(0, slash)));
     if (!address) {
-        constexpr std::array<std::pair<std::string_view, const char*>, 6> names = {{
+        constexpr std::array<std::pair<std::string_view, const char*>, 7> names = {{
             {"all", "0.0.0.0/0 and ::/0 for all"},
             {"any", "0.0.0.0/0 and ::/0 for all"},
             {"*", "0.0.0.0/0 and ::/0 for all"},
             {"localhost", "127.0.0.0/8 and ::1/128 for this machine"},
+            {"lan", "the networks themselves, because only `allow` accepts that word"},
             {"private", "10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 and fc00::/7, or fewer"},
             {"private_ranges", "10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16 and fc00::/7, or fewer"},
         }};

@@ -26,6 +26,7 @@ function sumOfHours(hours) {
         "4xx": sum((each) => each.status_4xx),
         "5xx": sum((each) => each.status_5xx),
         cached: sum((each) => each.cached),
+        blocked: sum((each) => each.blocked),
         bytes: sum((each) => each.bytes),
         ms: timed && Math.round(sum((each) => each.mean_ms * each.requests) / timed),
         isKnown: hours.some((each) => "requests" in each),
@@ -62,9 +63,10 @@ function requestCharts({ from, hours, current, events: all }) {
     const sites = current.length > 0 ? current : known.applications.map(({ site }) => site);
     const hasShare = total.cached > 0 || (total.requests > 0 && sites.some((site) => site.cache));
     const cached = hasShare ? `, ${Math.floor(100 * total.cached / total.requests)}% from the cache` : "";
+    const blocked = total.blocked > 0 ? `, ${about}${compact.format(total.blocked)} turned away` : "";
     const key = (kind, words) => h("span", h(`i.${kind}`), words);
     return h("figure",
-        chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)${cached}`,
+        chart(frame, "Requests", `${about}${compact.format(total.requests)} (${byteSize(total.bytes)} sent)${cached}${blocked}`,
             { requests: "plain" }),
         chart(frame, "Errors", `${compact.format(total["5xx"])} 5xx, ${about}${compact.format(total["4xx"])} 4xx`,
             { "5xx": "bad", "4xx": "idle" }),

@@ -20,15 +20,16 @@ SiteFigures totals_of(const proxy::TrafficFigures& traffic) {
             .bytes = traffic.bytes,
             .latency_ms = static_cast<std::uint64_t>(std::llround(traffic.latencies * 1000)),
             .timed = traffic.timed,
-            .cached = traffic.cached};
+            .cached = traffic.cached,
+            .blocked = traffic.blocked};
 }
 
 /// The counters restart at zero when a route is removed and added again.
 SiteFigures growth_of(SiteFigures totals, const SiteFigures& before) {
-    if (totals.requests < before.requests) return totals;
-    for (const auto column :
-         {&SiteFigures::requests, &SiteFigures::client_errors, &SiteFigures::errors,
-          &SiteFigures::bytes, &SiteFigures::latency_ms, &SiteFigures::timed, &SiteFigures::cached})
+    if (totals.requests < before.requests || totals.blocked < before.blocked) return totals;
+    for (const auto column : {&SiteFigures::requests, &SiteFigures::client_errors,
+                              &SiteFigures::errors, &SiteFigures::bytes, &SiteFigures::latency_ms,
+                              &SiteFigures::timed, &SiteFigures::cached, &SiteFigures::blocked})
         totals.*column -= std::min(totals.*column, before.*column);
     return totals;
 }
@@ -122,7 +123,8 @@ void HistoryRecorder::count_time(const std::string& place, Tracked& tracked, std
 void HistoryRecorder::count_traffic(std::int64_t unix_now, std::span<const Site> sites) {
     Totals before = std::exchange(totals_, {});
     for (const Site& site : sites) {
-        if (!site.traffic || site.traffic->requests == 0 || !tracked_.contains(site.place))
+        if (!site.traffic || site.traffic->requests + site.traffic->blocked == 0 ||
+            !tracked_.contains(site.place))
             continue;
         const auto [totals, is_first] =
             totals_.try_emplace({site.application, site.listen_port}, totals_of(*site.traffic));

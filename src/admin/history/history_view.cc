@@ -91,6 +91,7 @@ void write_figures(JsonWriter& json, const SiteFigures& figures) {
     json.field("status_4xx", figures.client_errors);
     json.field("status_5xx", figures.errors);
     if (figures.cached > 0) json.field("cached", figures.cached);
+    if (figures.blocked > 0) json.field("blocked", figures.blocked);
     json.field("bytes", figures.bytes);
     if (figures.timed > 0) json.field("mean_ms", figures.latency_ms / figures.timed);
     if (figures.estimated > 0) json.field("estimated", true);
@@ -263,6 +264,8 @@ std::string HistoryView::site_text(const Site& site) const {
                                 is_in_days ? "day" : "hour"),
                         uptime_text(figures, ((hours - 1) * hour_seconds) + (now_ % hour_seconds)));
         if (figures.requests > 0) text += status_line("", volume_text(figures, site.has_cache));
+        if (figures.blocked > 0)
+            text += status_line("", counted(figures.blocked, "request") + " turned away");
     };
     if (std::ssize(hours_) > day_hours) add_period(day_hours, history.day);
     if (std::ssize(hours_) > week_hours) add_period(week_hours, history.week);

@@ -74,11 +74,26 @@ void read_site_line(std::string_view line, HourRecord& record) {
     if (!line.empty()) record.sites.emplace_hint(record.sites.end(), line, figures);
 }
 
+/// These figures have their own lines, which earlier versions skip. They would read another column
+/// as a part of the place.
+constexpr std::array figure_lines{std::pair("cached ", &SiteFigures::cached),
+                                  std::pair("blocked ", &SiteFigures::blocked)};
+
+void read_figure_line(std::string_view line, HourRecord& record) {
+    for (const auto& [word, figure] : figure_lines) {
+        if (!skip(line, word)) continue;
+        const auto count = ascii::parse_integer<std::uint64_t>(take_word(line));
+        const auto site = record.sites.find(line);
+        if (count && site != record.sites.end()) site->second.*figure = *count;
+        return;
+    }
+}
+
 }  // namespace
 
 void SiteFigures::add(const SiteFigures& other) {
     for (const auto column : figure_columns) this->*column += other.*column;
-    cached += other.cached;
+    for (const auto& [word, figure] : figure_lines) this->*figure += other.*figure;
 }
 
 std::string_view name_of(SiteEvent::Kind kind) {
@@ -118,8 +133,9 @@ std::string render_hour(const HourRecord& record) {
         for (const auto column : figure_columns)
             text.append(std::to_string(figures.*column)).append(" ");
         text.append(place).append("\n");
-        // Earlier versions would read another column as a part of the place, but skip this line.
-        if (figures.cached > 0) text += fmt::format("cached {} {}\n", figures.cached, place);
+        for (const auto& [word, figure] : figure_lines) {
+            if (figures.*figure > 0) text += fmt::format("{}{} {}\n", word, figures.*figure, place);
+        }
     }
     for (const SiteEvent& each : record.events) text += stored_event_line(each);
     if (record.omitted_events > 0)
@@ -134,15 +150,13 @@ HourRecord parse_hour(std::string_view text) {
         std::string_view line = take_line(text);
         if (skip(line, "site ")) {
             read_site_line(line, record);
-        } else if (skip(line, "cached ")) {
-            const auto count = ascii::parse_integer<std::uint64_t>(take_word(line));
-            const auto site = record.sites.find(line);
-            if (count && site != record.sites.end()) site->second.cached = *count;
         } else if (skip(line, "omitted ")) {
             record.omitted_events = ascii::parse_integer<std::uint64_t>(line).value_or(0);
         } else if (skip(line, "event ")) {
             if (auto event = parse_struct<SiteEvent>(line))
                 record.events.push_back(*std::move(event));
+        } else {
+            read_figure_line(line, record);
         }
     }
     return record;

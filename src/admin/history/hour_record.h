@@ -27,6 +27,7 @@ struct SiteFigures {
     std::uint64_t timed = 0;
     std::uint64_t estimated = 0;  ///< The requests that were extrapolated from a sample.
     std::uint64_t cached = 0;     ///< The requests that the cache has served.
+    std::uint64_t blocked = 0;    ///< These were turned away, and are not among `requests`.
 
     void add(const SiteFigures& other);
     [[nodiscard]] std::uint64_t known_seconds() const { return up + down + planned; }

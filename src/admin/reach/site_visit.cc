@@ -127,7 +127,7 @@ std::optional<VisitResult> SiteVisit::handle_outcome(const service::CheckOutcome
     std::optional<VisitResult> last = follow(outcome);
     // The visit lacks the identity headers that the proxy adds for a real visitor.
     const service::Options& options = *application_.options;
-    if (last && (options.forward_auth || !options.client_ca.empty()) &&
+    if (last && (options.forward_auth || options.share || !options.client_ca.empty()) &&
         (last->status == 403 || last->kind == VisitResult::Kind::RedirectLoop))
         return result(VisitResult::Kind::Response, 401);
     return last;

@@ -154,6 +154,8 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
     if (const ClosedRow* const closed = closed_row(*known.routes, route)) {
         made.findings.push_back(closed_finding(*closed, known.members.now));
     }
+    if (!site.guards.empty())
+        made.findings.push_back({.about = "guards", .sentence = shortened_list(site.guards)});
     if (!site.cache_note.empty())
         made.findings.push_back({.about = "cache", .sentence = site.cache_note});
     if (route.certified_until) {

@@ -66,6 +66,7 @@ Json Redaction::shown_member(std::string_view key, const Json& value) {
         for (const auto& [name, options] : value.items()) named[name] = shown(options);
         return named;
     }
+    if (key == "share" && value.is_number()) return value;  // A canary's share, and not a link.
     const Shown shown_part = shown_of(key);
     const bool is_command = shown_part == Shown::Program;
     if (value.is_array()) {

@@ -119,6 +119,7 @@ void write_requests(JsonWriter& json, const TrafficFigures& figures) {
     json.field("total", figures.requests);
     json.field("errors", figures.errors);
     if (figures.cached > 0) json.field("cached", figures.cached);
+    if (figures.blocked > 0) json.field("blocked", figures.blocked);
     json.raw_field("per_second", fixed_text(figures.per_second, 3));
     json.raw_field("error_percent", fixed_text(figures.error_share * 100, 2));
     write_milliseconds(json, "mean_ms", figures.mean);

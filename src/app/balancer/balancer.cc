@@ -68,6 +68,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       lockouts_(loop, files, request_log_.thread(), config, *history_),
       routes_(loop, files, request_log_.thread(), config, budget, std::move(start),
               registry_hooks()),
+      bans_(loop, files, config, routes_),
       proxy_(loop, config, rollout, found, readers, registry(), *history_, budget, proxy_hooks()),
       deliveries_(loop, routes_, proxy_, *history_, [this] { handle_moved(); }),
       generations_(*history_, routes_, proxy_, openings_,
@@ -122,6 +123,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
 void Balancer::apply(const Config& config) {
     proxy_.apply(config);
     routes_.apply(config);
+    bans_.apply(config);
 }
 
 void Balancer::handle_moved() {
@@ -134,6 +136,7 @@ void Balancer::handle_moved() {
 void Balancer::stop(std::function<void()> then) {
     traffic_.close();
     lockouts_.stop();
+    bans_.save();
     proxy_.stop([this, then = std::move(then)] { log_relay_.stop(then); });
 }
 

@@ -12,6 +12,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/balancer/ban_keeper.h"
 #include "app/balancer/connection_limit_watch.h"
 #include "app/balancer/deliveries.h"
 #include "app/balancer/folder_watch.h"
@@ -59,6 +60,7 @@ class Balancer {
 
     [[nodiscard]] const service::Registry& registry() const { return routes_.registry(); }
     [[nodiscard]] RegistryDriver& routes() { return routes_; }
+    [[nodiscard]] BanKeeper& bans() { return bans_; }
     [[nodiscard]] ProxyDriver& proxy() { return proxy_; }
     [[nodiscard]] Deliveries& deliveries() { return deliveries_; }
     [[nodiscard]] LockoutDriver& lockouts() { return lockouts_; }
@@ -88,6 +90,7 @@ class Balancer {
     LogRelay log_relay_;
     LockoutDriver lockouts_;
     RegistryDriver routes_;
+    BanKeeper bans_;
     ProxyDriver proxy_;
     Deliveries deliveries_;
     Generations generations_;

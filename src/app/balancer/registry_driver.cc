@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "admin/judgement/proxy_problems.h"
+#include "app/balancer/host_network.h"
 #include "app/balancer/proxy_files.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/cluster/log_text.h"
+#include "plan/sites/lan_problems.h"
 #include "problems/node_kinds.h"
 #include "runtime/drivers/peer_calls.h"
 #include "service/application/access_control.h"
@@ -43,11 +45,13 @@ RegistryDriver::RegistryDriver(boost::asio::io_context& loop, runtime::FileThrea
       registry_(own_ports(config), config.load_balancer_config.policy,
                 config.load_balancer_config.rotation.rotation),
       advertises_loopback_(is_on_loopback(config)),
-      addresses_(loop,
-                 [this] {
-                     probe_host();
-                     run_actions();
-                 }),
+      addresses_(
+          loop,
+          [this] {
+              probe_host();
+              run_actions();
+          },
+          /*watches_routes=*/true),
       maintenance_(files, config.state_dir, config.state_name(), registry_),
       monitor_(
           loop, config.load_balancer_config.rotation.sight, registry_, budget,
@@ -193,6 +197,15 @@ void RegistryDriver::set_foreign_sites(std::vector<service::ForeignSite> sites) 
     run_actions();
 }
 
+bool RegistryDriver::set_bans(std::vector<Network> networks) {
+    const service::Shared bans(std::move(networks));
+    if (bans == registry_.facts().settings.bans) return false;
+    registry_.configure(runtime::now(),
+                        [&bans](service::RoutingSettings& settings) { settings.bans = bans; });
+    arm_timer();
+    return true;
+}
+
 void RegistryDriver::set_maintenance(bool on, const service::MaintenanceTarget& target,
                                      const std::string& reason, bool is_known,
                                      const BalancerMaintenance::Said& said) {
@@ -259,6 +272,9 @@ std::vector<Problem> RegistryDriver::problems() const {
         all.push_back(
             admin::lost_guards_problem(registry_.plan().weakened_sites, start_.awaits_operator()));
     }
+    std::ranges::move(
+        plan::lan_problems(registry_.table(), registry_.facts().settings.local_networks),
+        std::back_inserter(all));
     if (monitor_.guarded() > 0) {
         all.push_back(
             {&problems::backends_unreachable, "",
@@ -271,6 +287,9 @@ std::vector<Problem> RegistryDriver::problems() const {
 
 void RegistryDriver::probe_host() {
     registry_.set_host(runtime::now(), own_host(advertises_loopback_));
+    registry_.configure(runtime::now(), [](service::RoutingSettings& settings) {
+        settings.local_networks = service::local_networks(read_host_network());
+    });
 }
 
 void RegistryDriver::run_actions() {

@@ -15,8 +15,10 @@ namespace {
 /// Returns false for a custom template that implements no guard.
 bool can_enforce_guards(const service::RoutingPolicy& policy) {
     bool can_enforce = false;
-    service::for_each_guard(
-        [&](const auto& row) { can_enforce |= std::ranges::count(policy.unheeded, row.key) == 0; });
+    service::for_each_guard([&](const auto& row) {
+        can_enforce |= row.key != service::option_key::share &&
+                       std::ranges::count(policy.unheeded, row.key) == 0;
+    });
     return can_enforce;
 }
 

@@ -217,6 +217,7 @@ std::optional<int> run_verb(const std::vector<std::string>& words, std::string& 
     Verbs verbs;
     add_setup_verbs(cli, verbs);
     add_site_verbs(cli, verbs);
+    add_visitor_verbs(cli, verbs);
     add_close_port_verb(cli, verbs);
     add_validate_verb(cli, verbs);
     add_doctor_verbs(cli, verbs);
@@ -291,6 +292,7 @@ std::vector<std::string> verbs_of_the_node() {
 const std::array verb_groups{
     VerbGroup{"Sites and machines",
               {"setup", "serve", "set", "unset", "unserve", "invite", "close-port"}},
+    VerbGroup{"Visitors", {"share", "unshare", "ban", "unban"}},
     VerbGroup{"Troubleshooting",
               {"status", "explain", "apps", "logs", "members", "events", "doctor"}},
     VerbGroup{"Deployments",

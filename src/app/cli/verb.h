@@ -27,6 +27,9 @@ void add_setup_verbs(CLI::App& cli, Verbs& verbs);
 /// `serve`, `set`, `unset` and `unserve`: change the sites of this machine.
 void add_site_verbs(CLI::App& cli, Verbs& verbs);
 
+/// `share`, `unshare`, `ban` and `unban`: let visitors in, or keep them out.
+void add_visitor_verbs(CLI::App& cli, Verbs& verbs);
+
 /// `close-port`: closes an application's port in the firewall.
 void add_close_port_verb(CLI::App& cli, Verbs& verbs);
 

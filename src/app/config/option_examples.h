@@ -33,6 +33,8 @@ inline constexpr auto option_examples = std::to_array<OptionExample>({
     {option_group::access, "auth-check", "PATH",
      "--forward-auth authelia/api/authz/forward-auth --auth-check /admin"},
     {option_group::access, "client-ca", "FILE", "--client-ca /etc/ssl/devices.pem"},
+    {option_group::access, "share", "NAME:HASH", "--share gran:0123456789abcdef0123456789abcdef"},
+    {option_group::access, "bots", "block"},
     {option_group::access, "rate-limit", "10/s"},
     {option_group::access, "satisfy", "any", "--allow 10.0.0.0/8 --basic-auth admin --satisfy any"},
     {option_group::access, "skip-auth-preflight", "", "--basic-auth admin --skip-auth-preflight"},

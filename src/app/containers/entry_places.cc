@@ -47,7 +47,8 @@ std::set<std::string> domains_on(std::uint16_t port, std::span<const ContainerEn
 }
 
 bool needs_tls(const Json& keys, const std::string& domain) {
-    const bool has_login = keys.contains("basic-auth") || keys.contains("forward-auth");
+    const bool has_login =
+        keys.contains("basic-auth") || keys.contains("forward-auth") || keys.contains("share");
     return domain.starts_with('*') || keys.contains("listen-port") || keys.contains("client-ca") ||
            keys.contains("tls-passthrough") ||
            (keys.contains("protocol") && !string_at(keys, "protocol").starts_with("http")) ||

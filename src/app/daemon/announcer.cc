@@ -7,6 +7,7 @@
 #include "app/cluster/log_text.h"
 #include "runtime/host/log.h"
 #include "service/application/local.h"
+#include "service/sites/changed_applications.h"
 
 namespace scrimp::app {
 namespace {
@@ -23,16 +24,18 @@ ChangeApplications with_addresses(const Backend& backend, bool conceals_local,
 }  // namespace
 
 Result<bool> Announcer::update(const Config& live, const Backend* backend,
-                               const std::string& changes) {
+                               const service::SiteMemory& changes) {
+    const auto prepare = [&](auto& applications, service::Conditions& conditions) {
+        service::mark_newer_guards(applications, changes);
+        with_addresses(*backend, config_.load_balancer, tunnel_)(applications, conditions);
+    };
     Result<OwnAnnouncement> next =
-        backend == nullptr
-            ? make_announcement(encoded_, live, {.changes = changes})
-            : make_announcement(encoded_, live,
-                                {.conditions = backend->announced_conditions(),
-                                 .hidden = hide_from_go_balancers(live, *backend),
-                                 .changes = changes},
-                                backend->weights(),
-                                with_addresses(*backend, config_.load_balancer, tunnel_));
+        backend == nullptr ? make_announcement(encoded_, live, {.changes = changes.digest()})
+                           : make_announcement(encoded_, live,
+                                               {.conditions = backend->announced_conditions(),
+                                                .hidden = hide_from_go_balancers(live, *backend),
+                                                .changes = changes.digest()},
+                                               backend->weights(), prepare);
     if (!next) return tl::unexpected(next.error());
     return std::exchange(current_, *std::move(next)) != current_;
 }

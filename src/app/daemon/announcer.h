@@ -21,9 +21,8 @@ class Announcer {
     void set_tunnel(TunnelDriver* tunnel) { tunnel_ = tunnel; }
     /// Makes the announcement again from the `live` configuration, and returns whether it has
     /// changed. `backend` may be null. After a failure the old announcement stays.
-    /// `changes` is the digest of this node's option changes.
     [[nodiscard]] Result<bool> update(const Config& live, const Backend* backend,
-                                      const std::string& changes = "");
+                                      const service::SiteMemory& changes = {});
     [[nodiscard]] const OwnAnnouncement& current() const { return current_; }
     /// This node at `endpoint`, as the snapshot stores a member.
     [[nodiscard]] service::SnapshotMember as_member(const Endpoint& endpoint) const;

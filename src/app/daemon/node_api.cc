@@ -33,6 +33,9 @@ void RunningNode::open_api() {
     if (balancer()) serve_failbacks(peers_.calls, *routes(), *deliveries());
     add_failback_route(api_.router, sources, peers_.balancers, peers_.calls,
                        [this] { return absent_balancers(); });
+    peers_.bans = std::make_unique<BanDriver>(
+        BanDriver::Parts{api_.router, sources, peers_.balancers, peers_.calls,
+                         [this] { return absent_balancers(); }});
     start_notifications(sources);
     api_.exposure = std::make_unique<ExposureDriver>(
         ExposureDriver::Parts{api_.router, sources, peers_.balancers, peers_.calls, notify},

@@ -260,6 +260,7 @@ void RunningNode::start_records() {
     members_.subscribe([this](const auto& event) {
         const bool is_new_balancer = peers_.balancers.handle_event(event);
         peers_.records->handle_event(event, is_new_balancer);
+        if (is_new_balancer && peers_.bans) peers_.bans->fetch_soon();
     });
 }
 
@@ -406,7 +407,7 @@ void RunningNode::apply(const Config& config) {
 void RunningNode::announce() {
     if (api_.exposure) api_.exposure->touch();
     const Result<bool> changed =
-        announcer_.update(live_.config(), backend(), peers_.records->changes().digest());
+        announcer_.update(live_.config(), backend(), peers_.records->changes());
     // The configuration was checked when it was read, so this is unexpected.
     if (!changed) return runtime::log_warning(changed.error().message);
     if (*changed && session()) session()->announce(announcer_.current());

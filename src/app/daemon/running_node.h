@@ -18,6 +18,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "app/api/ban_driver.h"
 #include "app/api/evaluation_driver.h"
 #include "app/api/exposure_driver.h"
 #include "app/api/login_driver.h"
@@ -105,6 +106,7 @@ class RunningNode {
         std::unique_ptr<RecordsDriver> records{};
         std::unique_ptr<AcmeDriver> acme{};
         std::unique_ptr<OptionsDriver> options{};
+        std::unique_ptr<BanDriver> bans{};
     };
     /// All null unless this node is a balancer.
     struct Balancing {

@@ -62,7 +62,7 @@ constexpr const char* keys_without_secrets =
     "providers proxy-protocol publish push-jitter push-period push-pull-interval "
     "read-timeout reconnect-interval redirects region reload-burst reload-interval "
     "reload-timeout require-permit resolver resolver-config retransmit-mult rise "
-    "runtime-socket scope security-headers send-timeout server service share "
+    "runtime-socket scope security-headers send-timeout server service bots "
     "slow-start state-dir status sticky-cookie stream-target supported-listen-ports "
     "supported-protocols suspicion-max-timeout-mult suspicion-mult tcp-timeout "
     "template timeout tls-chain-location tls-key-location tls-profile to token-file "
@@ -82,7 +82,7 @@ TEST(RedactedKeys, are_shown_as_far_as_they_hold_no_secret) {
     expect(Shown::NoQuery, "address path");
     expect(Shown::Nothing,
            "basic-auth config email error-page headers maintenance-page notify permit "
-           "request-headers response-headers username no-such-key");
+           "request-headers response-headers share username no-such-key");
 }
 
 }  // namespace

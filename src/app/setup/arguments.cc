@@ -269,6 +269,7 @@ Result<plan::SetRequest> read_edit_request(const std::string& site, const std::s
     const Result<Json> added = read_list_entries(*spec, typed.added, parsed->domains.front());
     if (!added) return tl::unexpected(added.error());
     const bool is_by_name = name == service::option_key::basic_auth ||
+                            name == service::option_key::share ||
                             name == service::option_key::redirects || plan::is_header_key(name);
     const Result<Json> removed =
         is_by_name ? Json(typed.removed) : read_list_entries(*spec, typed.removed, "");

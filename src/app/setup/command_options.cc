@@ -77,4 +77,9 @@ std::optional<std::string> ask_person(const std::string& question, Answer kind) 
     return given.empty() ? std::nullopt : std::optional<std::string>(given);
 }
 
+bool is_confirmed(const std::string& statement) {
+    const std::string answer = lower(ask_person(statement + ". Go on? [y/N]").value_or(""));
+    return answer == "y" || answer == "yes";
+}
+
 }  // namespace scrimp::app

@@ -45,6 +45,9 @@ enum class Answer : std::uint8_t { Shown, Hidden, Pasted };
 [[nodiscard]] std::optional<std::string> ask_person(const std::string& question,
                                                     Answer kind = Answer::Shown);
 
+/// Shows the statement and asks whether to go on. Returns false without a terminal.
+[[nodiscard]] bool is_confirmed(const std::string& statement);
+
 /// The exit status of a verb that has done its work but has reported a doubt.
 inline constexpr int exit_unconfirmed = exit_degraded;
 

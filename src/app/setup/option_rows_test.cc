@@ -18,6 +18,7 @@
 #include "proxy/generator/verify.h"
 #include "service/application/access_control.h"
 #include "service/application/local.h"
+#include "service/application/share_links.h"
 #include "service/queries/calls.h"
 #include "service/routing/peer_records.h"
 #include "service/routing/registry_fixture_test.h"
@@ -66,7 +67,11 @@ Json largest_values() {
                              {"to", long_texts(1, "https://b.example/?a=", 500)[0]},
                              {"status", 308}});
     }
-    return {{"sticky-cookie", std::string(64, 'c')},
+    Json links;
+    for (std::size_t i = 0; i < service::share_links_max; ++i)
+        links.push_back(fmt::format("{0:032}:{0:08}{1:024}:253402300799", i, 0));
+    return {{"share", links},
+            {"sticky-cookie", std::string(64, 'c')},
             {"paths", paths},
             {"body-limit", "1024g"},
             {"connect-timeout", "1m"},

@@ -105,11 +105,6 @@ void add_unchecked_removals(std::span<const SiteChange> changes, const MachineSt
         shortened_list(removed));
 }
 
-bool is_confirmed(const std::string& question) {
-    const std::string answer = lower(ask_person(question + ". Go on? [y/N]").value_or(""));
-    return answer == "y" || answer == "yes";
-}
-
 }  // namespace
 
 ReviewedPlan evaluate_proposal(plan::Proposal proposal, std::span<const service::Application> after,

@@ -101,11 +101,12 @@ Result<int> serve(const plan::ServeRequest& request, const LocalNode& node,
     // A person at a terminal is asked before a guard is dropped.
     const bool is_typed = isatty(STDIN_FILENO) == 1;
     const bool may_drop_guards = command.drop_guards || is_typed;
+    const auto kept_guards = is_typed ? plan::KeptGuards::Links : plan::KeptGuards::All;
     Result<plan::ServePlan> plan = plan::plan_serve(
         request, {.machine = machine->facts,
                   .domains = *std::move(domains),
                   .rewrites = command.force || command.print_only || command.drop_guards,
-                  .keeps_guards = !may_drop_guards,
+                  .kept_guards = command.drop_guards ? plan::KeptGuards::None : kept_guards,
                   .is_for_all_backends = command.shares_options});
     if (!plan) return tl::unexpected(plan.error());
     if (!plan->new_sites.empty()) read_shared_options(node.client, *machine, plan->new_sites);

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "service/application/access_control.h"
+#include "service/application/option_values.h"
 #include "service/application/page_path.h"
 #include "service/input/site.h"
 #include "service/table/folder_urls.h"
@@ -54,8 +55,14 @@ std::string describe_guards(const Options& options, bool names_users) {
         text = text.empty() ? part : part + joint + text;
     };
     if (!options.allow.empty()) {
-        add(fmt::format("IP allow list ({})", value_list(options.allow, &Network::text)),
+        add(fmt::format("IP allow list ({})", value_list(options.allow, service::client_text)),
             service::needs_either(options) ? " or " : " and ");
+    }
+    if (has_links(options)) {
+        add(fmt::format("link ({})", value_list(options.share.value(), &service::ShareLink::name)),
+            " or ");
+    } else if (needs_link(options)) {
+        return "nobody (no link is left)";
     }
     if (!options.client_ca.empty()) add("client certificate", " and ");
     if (text.empty()) text = "everybody";

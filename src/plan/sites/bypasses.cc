@@ -135,6 +135,8 @@ void compare_entrances(const service::RouteIndex& sites, const std::string& back
                          const Entrance& guarded, const service::SiteKey& guarded_url) {
         auto keys = weakened_keys(*route.routed->options, *guarded.routed->options);
         if (keys.empty()) return;
+        // The route's own `allow` or login counts as weaker, but the guarded site has neither.
+        if (needs_link(*guarded.routed->options)) keys = {std::string(service::option_key::share)};
         found.push_back({{labeled(route_url, *route.routed), labeled(guarded_url, *guarded.routed),
                           std::move(keys)},
                          &backend,

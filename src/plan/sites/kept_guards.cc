@@ -53,9 +53,10 @@ bool weakens_typed_guard(const ApplicationEntry& typed, const std::string& path,
 
 /// Returns the keys that `entry` has received at the path.
 std::vector<std::string> keep_rules(const PathEntry& previous, const ApplicationEntry& typed,
-                                    ApplicationEntry& entry) {
+                                    KeptGuards which, ApplicationEntry& entry) {
     std::vector<std::string> kept;
     for (const auto& [key, value] : previous.values) {
+        if (which == KeptGuards::Links && key != service::option_key::share) continue;
         if (!service::is_access_key(key) || weakens_typed_guard(typed, previous.path, key, value))
             continue;
         const Json& given = own_value(typed, previous.path, key);
@@ -71,10 +72,11 @@ std::vector<std::string> keep_rules(const PathEntry& previous, const Application
 }  // namespace
 
 std::vector<std::string> keep_guards(ApplicationFile& file, const LocalApplication& previous,
-                                     const std::string& domain, const MachineFacts& facts) {
+                                     const std::string& domain, const MachineFacts& facts,
+                                     KeptGuards which) {
     const Result<ApplicationFile>& stored = facts.files.at(previous.path).contents;
     const auto read = facts.read(file);
-    if (!stored || !read) return {};
+    if (!stored || !read || which == KeptGuards::None) return {};
     const service::Application& served = read->applications.front();
     ApplicationEntry rules =
         rules_in_force(stored->entries.at(previous.index), previous.application,
@@ -90,7 +92,8 @@ std::vector<std::string> keep_guards(ApplicationFile& file, const LocalApplicati
             each.path.empty() && served.options->paths.size() == 1 ? served.options->paths.front()
                                                                    : each.path);
         std::vector<std::string> keys;
-        for (ApplicationEntry& entry : guarded.entries) keys = keep_rules(each, typed, entry);
+        for (ApplicationEntry& entry : guarded.entries)
+            keys = keep_rules(each, typed, which, entry);
         for (const std::string& key : keys) kept.push_back(fmt::format("{} of {}", key, site));
     }
     if (kept.empty() || !facts.read(guarded)) return {};

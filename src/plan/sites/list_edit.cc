@@ -19,7 +19,8 @@ namespace {
 std::string entry_name(std::string_view key, const Json& entry) {
     if (entry.is_object()) return string_at(entry, "from");
     const std::string text = entry.is_string() ? entry.get<std::string>() : json_text(entry);
-    if (key == service::option_key::basic_auth) return text.substr(0, text.find(':'));
+    if (key == service::option_key::basic_auth || key == service::option_key::share)
+        return text.substr(0, text.find(':'));
     if (key == service::option_key::redirects) return text.substr(0, text.find('='));
     if (key == service::option_key::paths) return std::string(service::without_slash(text));
     return lower(is_header_key(key) ? text.substr(0, text.find_first_of(":=")) : text);
@@ -90,6 +91,7 @@ Result<Json> edited_list(const std::string& subject, std::string_view key, const
     if (const Result<void> uncovered = check_uncovered(name, result, edit.removed); !uncovered)
         return tl::unexpected(uncovered.error());
     if (!result.empty()) return result;
+    if (key == option::share) return list.is_null() ? list : Json::array();
     if (key == file_key::domains || key == option::paths) {
         return fail(fmt::format(
             "{} needs at least one entry. To remove the site, run `scrimplb unserve {}`", name,
@@ -137,6 +139,17 @@ ListEdit revoking_part(std::string_view key, const Json& list, const ListEdit& e
     if (key == option::allow) return {.removed = edit.removed};
     if (key != option::basic_auth) return {};
     return {without_entries(key, edit.added, without_entries(key, edit.added, list)), edit.removed};
+}
+
+ListEdit inherited_link_edit(const Json& list, const Json& around, const ListEdit& edit) {
+    constexpr std::string_view key = service::option_key::share;
+    Json common;
+    for (const Json& each : around) {
+        if (std::ranges::count(list, each) > 0) common.push_back(each);
+    }
+    if (!common.empty() && common.size() == around.size()) return edit;
+    return {without_entries(key, edit.added, without_entries(key, edit.added, common)),
+            edit.removed};
 }
 
 }  // namespace scrimp::plan

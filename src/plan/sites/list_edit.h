@@ -1,7 +1,8 @@
 // Adds entries to a list and removes entries from it, for `set --add` and `set --remove`.
 //
 // A list is a JSON array in its canonical form, or an object of headers, or null if it is empty. A
-// user, a header and a redirect are identified by their name, and other entries by their value.
+// user, a link, a header and a redirect are identified by their name, and other entries by their
+// value. An empty list of links is a guard, so it is not null.
 #pragma once
 
 #include <string>
@@ -41,5 +42,10 @@ struct ListEdit {
 /// Returns the part of the edit that locks clients out of a site with this list: new bans, removed
 /// users and networks, and new passwords of its users.
 [[nodiscard]] ListEdit revoking_part(std::string_view key, const Json& list, const ListEdit& edit);
+
+/// Returns the edit for a path's `list` of links when the list `around` it gets `edit`. The path
+/// gets a new link only if it has all others, or the one that is replaced.
+[[nodiscard]] ListEdit inherited_link_edit(const Json& list, const Json& around,
+                                           const ListEdit& edit);
 
 }  // namespace scrimp::plan

@@ -40,12 +40,15 @@ std::string listed_value(const Json& value) {
 
 std::string listed_secret(const KeySpec& key, const Json& value) {
     const bool has_users = key.name == service::option_key::basic_auth;
-    if (!has_users && !value.is_object()) return "(hidden)";
+    const bool has_links = key.name == service::option_key::share;
+    if (!has_users && !has_links && !value.is_object()) return "(hidden)";
     std::string names;
     for (const auto& [name, each] : value.items()) {
-        const std::string text = has_users && each.is_string() ? each.get<std::string>() : name;
+        const std::string text =
+            value.is_array() && each.is_string() ? each.get<std::string>() : name;
         names.append(shell_quoted(text.substr(0, text.find(':')))).append(" ");
     }
+    if (has_links) return names.empty() ? "(no link is left)" : names + "(keys hidden)";
     return names + (has_users ? "(passwords hidden)" : "(values hidden)");
 }
 

@@ -41,6 +41,12 @@ Json with_inherited(const Json& own, const Json& inherited, const Json& previous
     return merged;
 }
 
+bool has_own_guard(const PathEntry& path) {
+    namespace key = service::option_key;
+    return path.values.contains(key::allow) || path.values.contains(key::basic_auth) ||
+           path.values.contains(key::forward_auth);
+}
+
 std::string_view parent_of(std::string_view path) {
     return path.substr(0, path.rfind('/'));
 }
@@ -85,7 +91,10 @@ const Json& effective_value(const ApplicationEntry& entry, std::string_view path
                             std::string_view key) {
     for (const std::string_view around : service::paths_around(path)) {
         const auto found = std::ranges::find(entry.paths, around, &PathEntry::path);
-        if (found != entry.paths.end() && found->values.contains(key))
+        if (found == entry.paths.end()) continue;
+        // A link does not pass a path's own guard.
+        if (found->values.contains(key) ||
+            (key == service::option_key::share && has_own_guard(*found)))
             return value_of(found->values, key);
     }
     return value_of(entry.values, key);

@@ -118,9 +118,9 @@ class ServePlanner {
     }
 
     void keep_previous_guards() {
-        if (!facts_.keeps_guards || replaced_ == nullptr) return;
-        const std::vector<std::string> kept =
-            keep_guards(plan_.edits.back().contents, *replaced_, first_domain(), machine_);
+        if (replaced_ == nullptr) return;
+        const std::vector<std::string> kept = keep_guards(
+            plan_.edits.back().contents, *replaced_, first_domain(), machine_, facts_.kept_guards);
         if (kept.empty()) return;
         plan_.notes.push_back(fmt::format(
             "the site keeps {}. To remove a guard, run `scrimplb unset SITE KEY`, or add "

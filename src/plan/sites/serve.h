@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "plan/sites/facts.h"
+#include "plan/sites/kept_guards.h"
 #include "plan/sites/serve_request.h"
 #include "plan/sites/site_plan.h"
 
@@ -35,8 +36,8 @@ struct ServeFacts {
     std::vector<DomainFacts> domains;
     /// Set by --force, --print and --drop-guards: a file is rewritten even if it has every option.
     bool rewrites = false;
-    /// Nobody can confirm that the guards of the previous file are dropped, so they are kept.
-    bool keeps_guards = false;
+    /// The guards of the previous file are all kept if nobody can confirm that they are dropped.
+    KeptGuards kept_guards = KeptGuards::None;
     bool is_for_all_backends = false;  ///< --all-backends
 };
 

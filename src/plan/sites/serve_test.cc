@@ -26,10 +26,11 @@ Result<ServePlan> planned(const ServeCase& row) {
                row.target.empty() ? std::nullopt : std::optional(tests::target_of(row.target)),
                tests::values_of(row.flags))
         .and_then([&](const ServeRequest& request) {
-            return plan_serve(request, {.machine = machine,
-                                        .domains = row.domains,
-                                        .keeps_guards = row.keeps_guards,
-                                        .is_for_all_backends = row.is_for_all_backends});
+            return plan_serve(request,
+                              {.machine = machine,
+                               .domains = row.domains,
+                               .kept_guards = row.keeps_guards ? KeptGuards::All : KeptGuards::None,
+                               .is_for_all_backends = row.is_for_all_backends});
         });
 }
 

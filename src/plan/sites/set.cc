@@ -1,6 +1,7 @@
 #include "plan/sites/set.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -58,7 +59,8 @@ class SetPlanner {
             !request_.edit->removed.empty())
             name_sites(selection_, {std::string(service::option_key::deny)});
         // New credentials replace the old ones on every domain, which is no loss of protection.
-        for (const auto key : {service::option_key::basic_auth, service::option_key::client_ca}) {
+        for (const auto key : {service::option_key::basic_auth, service::option_key::client_ca,
+                               service::option_key::share}) {
             if (value_of(request_.options, key).is_null()) continue;
             plan_.named.push_back(
                 {{.path = selection_.is_inner ? selection_.path : ""}, {std::string(key)}});
@@ -138,6 +140,7 @@ class SetPlanner {
             edited_option(*current, site_at(local, ""), path, key, *request_.edit, plan_.notes);
         if (!edited) return tl::unexpected(edited.error());
         value = *edited;
+        edited_from_ = effective_value(*current, path, key);
         // A path must not get a copy of an unchanged list, which would no longer follow the site's.
         changes_path_ = path.empty() || !own_value(*current, path, key).is_null() ||
                         (!value.is_null() && value != effective_value(*current, path, key));
@@ -158,7 +161,8 @@ class SetPlanner {
         for (const PlacedChange& each :
              changes_of(local.application, selection_.domain, facts_.changes)) {
             if (each.in_force->change.key != key) continue;
-            if (!each.in_force->conflicting.empty()) {
+            // Links cannot be typed again, so the edit starts from those that are in force.
+            if (!each.in_force->conflicting.empty() && key != service::option_key::share) {
                 return fail(fmt::format(
                     "{0} of {1} was changed concurrently on {2}. First set the whole list: "
                     "scrimplb set {1} {0} VALUE",
@@ -188,7 +192,9 @@ class SetPlanner {
         }
         for (const auto& [path, list] : lists) {
             const std::string site = site_at(local, path);
-            const ListEdit revoking = revoking_part(key, list, *request_.edit);
+            const ListEdit revoking = key == service::option_key::share
+                                          ? inherited_link_edit(list, edited_from_, *request_.edit)
+                                          : revoking_part(key, list, *request_.edit);
             const Result<Json> edited = edited_list(site, key, list, revoking);
             if (!edited) return tl::unexpected(edited.error());
             if (*edited == list) continue;
@@ -491,13 +497,25 @@ class SetPlanner {
 
     [[nodiscard]] bool follows(const LocalApplication& instance, const Selection& twin,
                                const std::string& key) const {
-        const auto stored = [&](const LocalApplication& each, const Selection& where) {
-            return effective_value(entry_in_force(each), where.is_inner ? where.path : "", key);
+        namespace option = service::option_key;
+        const ApplicationEntry own = entry_in_force(instance);
+        const ApplicationEntry selected = entry_in_force(*selection_.instances[0]);
+        const auto own_of = [&](std::string_view name) -> const Json& {
+            return effective_value(own, twin.is_inner ? twin.path : "", name);
         };
-        const Json own = stored(instance, twin);
-        const bool is_login =
-            key == service::option_key::basic_auth || key == service::option_key::forward_auth;
-        return own.is_null() || (is_login && own == stored(*selection_.instances[0], selection_));
+        const auto is_unset_or_same = [&](std::string_view name) {
+            return own_of(name).is_null() ||
+                   own_of(name) ==
+                       effective_value(selected, selection_.is_inner ? selection_.path : "", name);
+        };
+        // A link would pass the twin's other guards.
+        if (key == option::share) {
+            return std::ranges::all_of(
+                std::array{option::share, option::allow, option::basic_auth, option::forward_auth},
+                is_unset_or_same);
+        }
+        const bool is_login = key == option::basic_auth || key == option::forward_auth;
+        return is_login ? is_unset_or_same(key) : own_of(key).is_null();
     }
 
     /// A domain also names its sibling with or without "www.". A name stands for all domains.
@@ -551,6 +569,7 @@ class SetPlanner {
     SetPlan plan_;
     std::set<const LocalApplication*> changed_;
     std::set<std::string> divided_keys_;  ///< The keys that divide_value() has moved.
+    Json edited_from_;                    ///< The list before resolve_edit().
     bool changes_path_ = true;  ///< False if an edit leaves a path with the list that it inherits.
     bool drops_lifetime_ = false;  ///< `cache-lifetime` is unset only because `cache` is.
 };

@@ -67,6 +67,7 @@ std::string applying_command(const std::string& site, const std::string& key,
     std::string words =
         fmt::format("{} {} {}", value.is_null() ? "unset" : "set", shell_quoted(site), key);
     if (value.is_null()) return "scrimplb " + words;
+    if (key == service::option_key::share) return "scrimplb share " + shell_quoted(site) + " NAME";
     if (key == service::option_key::basic_auth) {
         for (const service::Credential& each : options.basic_auth)
             words += " " + shell_quoted(each.user) + ":HASH";

@@ -163,6 +163,7 @@ std::string custom_name_of(const KeySpec& option) {
     if (option.name == service::option_key::standby) return "";
     if (option.name == service::option_key::shared_data) return "";
     if (option.name == service::option_key::auth_check) return "";
+    if (option.name == service::option_key::share) return "";       // See lacks_custom().
     if (option.name == service::option_key::plain_http) return "";  // It is in `tls`.
     std::string name(option.name);
     std::ranges::replace(name, '-', '_');
@@ -181,6 +182,11 @@ Result<std::vector<std::string_view>> check_template(const RenderOptions& option
         if (row.is_essential && !name.empty() && !asked.contains(name)) unheeded.push_back(row.key);
     });
     return unheeded;
+}
+
+std::optional<std::string> lacks_custom(const service::Application& application) {
+    if (!application.options->share) return std::nullopt;
+    return "share: a template cannot check links";
 }
 
 Result<Rendered> render_custom(const service::RoutingTable& table, const RenderOptions& options) {
@@ -402,7 +408,9 @@ std::optional<data> variable_of(const auto& codec, const std::optional<Value>& v
         return announced_text(codec, *value);
     } else {
         data object;
-        if constexpr (!std::is_same_v<Value, service::Canary>) describe(object, *value);
+        constexpr bool has_variable = !std::is_same_v<Value, service::Canary> &&
+                                      !std::is_same_v<Value, std::vector<service::ShareLink>>;
+        if constexpr (has_variable) describe(object, *value);
         return object;
     }
 }

@@ -39,6 +39,9 @@ inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
 /// it must not serve applications with these options.
 [[nodiscard]] Result<std::vector<std::string_view>> check_template(const RenderOptions& options);
 
+/// Returns the reason why no template can serve the application.
+[[nodiscard]] std::optional<std::string> lacks_custom(const service::Application& application);
+
 // The values of a routing table that an operator's template may use (docs/custom.md).
 
 /// `generation`: the value of that name in the template.

@@ -40,6 +40,20 @@ inline constexpr std::string_view late_page =
     SCRIMP_PAGE("No answer in time",
                 "The server has your request, but took too long to answer. It may still finish the "
                 "work, so check the result before you repeat the request.");
+/// The next three are sent with status 403. Messengers show their titles in previews.
+inline constexpr std::string_view stranger_page =
+    SCRIMP_PAGE("This site is private",
+                "If you were sent a link to it, open that link in this browser, with cookies "
+                "allowed. If the link no longer works, ask the person who sent it for a new one.");
+inline constexpr std::string_view blocked_page = SCRIMP_PAGE(
+    "Access denied", "This site does not accept requests from your address or program.");
+/// The script reloads only if it has just set the cookie, so it cannot loop.
+inline constexpr std::string_view browser_check_page = SCRIMP_PAGE(
+    "Checking your browser",
+    "This happens only once. If the site does not open, allow JavaScript and cookies for it, and "
+    "reload this page.<script>var c=\"scrimplb_browser=1\",had=document.cookie.includes(c);"
+    "document.cookie=c+\"; Path=/; Max-Age=31536000; SameSite=Lax\";"
+    "if(!had&&document.cookie.includes(c))location.reload()</script>");
 #undef SCRIMP_PAGE
 
 /// Others may write a page of their own in the place of both.
@@ -155,9 +169,12 @@ inline constexpr std::array<std::string_view, 6> set_headers = {
     "X-Real-IP",        "X-Forwarded-For",   "X-Forwarded-Host",
     "X-Forwarded-Port", "X-Forwarded-Proto", "X-Request-ID"};
 
+/// Has the name of the link that let the visitor in.
+inline constexpr std::string_view link_name_header = "X-Forwarded-Share";
+
 /// Set by the balancer only for an option that asks for one. `Proxy` becomes the variable
 /// HTTP_PROXY of CGI programs.
-inline constexpr std::array<std::string_view, 23> removed_headers = {"Forwarded",
+inline constexpr std::array<std::string_view, 24> removed_headers = {"Forwarded",
                                                                      "Proxy",
                                                                      "X-Forwarded",
                                                                      "X-Forwarded-By",
@@ -179,7 +196,8 @@ inline constexpr std::array<std::string_view, 23> removed_headers = {"Forwarded"
                                                                      "X-Original-Host",
                                                                      "X-Original-URL",
                                                                      "X-Rewrite-URL",
-                                                                     "X-Forwarded-Client-Subject"};
+                                                                     "X-Forwarded-Client-Subject",
+                                                                     link_name_header};
 
 /// For one connection only, so they end at the balancer. Each engine removes others of this kind by
 /// itself.

@@ -258,6 +258,7 @@ struct Generator {
     bool reads_proxy_protocol = false;
     /// Whether the text implements Route::is_held and Route::is_login_held.
     bool holds_requests = false;
+    bool applies_bans = false;  ///< Whether the text implements RoutingTable::bans.
     /// Whether the proxy accepts gRPC without TLS.
     bool hears_grpc_in_clear = true;
     /// Nothing: the proxy does not tell of its requests.

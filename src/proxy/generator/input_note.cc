@@ -26,6 +26,7 @@ constexpr std::string_view note_heading = "\n#:: input\n";
 constexpr std::string_view input_mark = "#: ";
 
 constexpr std::string_view no_login_word = "none";
+constexpr std::string_view share_keys_word = "keys,";
 constexpr std::string_view verified_word = "verified=";
 
 constexpr std::size_t shown_key_bytes_max = 20;
@@ -176,6 +177,28 @@ struct NotedCertificates {
     }
 };
 
+bool read_networks(std::string_view words, std::vector<Network>& networks) {
+    while (!words.empty()) {
+        const auto network = parse_network(take_word(words));
+        if (!network) return false;
+        networks.push_back(*network);
+    }
+    return true;
+}
+
+std::string network_words(const std::vector<Network>& networks) {
+    std::string words;
+    for (const Network& each : networks) words.append(" ").append(each.text());
+    return words;
+}
+
+bool read_bans(std::string_view words, service::RoutingTable& table) {
+    std::vector<Network> bans;
+    const bool is_valid = read_networks(words, bans);
+    table.bans = service::Shared(std::move(bans));
+    return is_valid;
+}
+
 bool read_page(std::string_view coded, RenderOptions& options) {
     auto page = base64_decode(coded).and_then(service::parse_error_page);
     if (!page) return false;
@@ -207,6 +230,8 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         return true;
     }
     if (key == "closed-guards") return table.has_closed_guards = true;
+    if (key == "bans") return read_bans(value, table);
+    if (key == "lan") return read_networks(value, table.local_networks);
     if (key == "away") return read_domains(value, options.away);
     if (key == "foreign") return read_domains(value, options.foreign);
     if (key == "foreign-ports") return read_ports(value, options.foreign_ports.emplace());
@@ -280,6 +305,8 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     for (const service::Application& each : table.closed)
         add("closed ", service::render_list({each}));
     if (table.has_closed_guards) add("closed-guards", "");
+    if (table.bans) add("bans", network_words(*table.bans));
+    if (!table.local_networks.empty()) add("lan", network_words(table.local_networks));
     add("away", domain_words(options.away));
     if (!options.foreign.empty()) add("foreign", domain_words(options.foreign));
     if (options.foreign_ports) {
@@ -321,7 +348,9 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
 
 std::string login_note(const service::Route& route) {
     std::string note;
-    if (route.login_headers) note = fmt::format("headers:{}", fmt::join(*route.login_headers, ","));
+    if (route.receives_share_keys) note = share_keys_word;
+    if (route.login_headers)
+        note += fmt::format("headers:{}", fmt::join(*route.login_headers, ","));
     if (route.lacks_login) return note.append(";").append(no_login_word);
     if (!route.login_upstreams.empty()) note += ";" + upstreams_word(route.login_upstreams);
     if (const auto& tls = route.login_tls) {
@@ -332,6 +361,7 @@ std::string login_note(const service::Route& route) {
 }
 
 bool read_login_note(std::string_view note, service::Route& route) {
+    route.receives_share_keys = skip(note, share_keys_word);
     std::string_view names = take_until(note, ';');
     if (skip(names, "headers:")) route.login_headers.emplace();
     while (!names.empty()) {

@@ -21,7 +21,7 @@ namespace scrimp::proxy {
 [[nodiscard]] std::string input_note(const service::RoutingTable& table,
                                      const RenderOptions& options);
 
-/// Route::login_headers and Route::login_upstreams as one word; empty if it has neither.
+/// Returns what a route knows about logins and links as one word, which may be empty.
 [[nodiscard]] std::string login_note(const service::Route& route);
 /// Sets them. Returns false if a value is not valid.
 [[nodiscard]] bool read_login_note(std::string_view note, service::Route& route);

@@ -131,6 +131,7 @@ struct TrafficMeter::Counts {
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;
     std::uint64_t cached = 0;
+    std::uint64_t blocked = 0;
     CacheTally cache{};
     std::optional<Instant> latest_copy{};
     bool ended_well = false;
@@ -163,12 +164,13 @@ struct TrafficMeter::Counts {
 };
 
 void TrafficMeter::add(Instant now, const ServedRequests& served) {
-    if (served.requests == 0 && served.bytes == 0) return;
+    if (served.requests == 0 && served.bytes == 0 && served.blocked == 0) return;
     if (!counts_) counts_ = std::make_shared<Counts>();
     Counts& counts = *counts_;
     counts.client_errors += served.client_errors;
     counts.bytes += served.bytes;
     counts.cached += served.cached;
+    counts.blocked += served.blocked;
     counts.cache.add(served.cache_outcome);
     if (served.cached > 0) counts.latest_copy = now;
     if (served.requests == 0) return;
@@ -208,6 +210,7 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     figures.bytes = counts.bytes;
     figures.timed = counts.timed;
     figures.cached = counts.cached;
+    figures.blocked = counts.blocked;
     figures.uncached_reason = counts.cache.uncached_reason();
     if (counts.latest_copy)
         figures.since_copy = std::chrono::floor<std::chrono::seconds>(now - *counts.latest_copy);

@@ -56,6 +56,8 @@ struct ServedRequests {
     std::uint64_t cached = 0;         ///< Responses that came from the proxy's cache.
     CacheOutcome cache_outcome = CacheOutcome::Unknown;
     std::uint64_t writes = 0;  ///< With a method other than GET and HEAD. Only nginx reports it.
+    /// Turned away by a ban, by `bots` or for lack of a link. The other counts exclude these.
+    std::uint64_t blocked = 0;
 };
 
 /// One request with this HTTP status. 0 and 499 say that the client has gone, 504 that the proxy
@@ -90,6 +92,7 @@ struct TrafficFigures {
     std::uint64_t bytes = 0;
     std::uint64_t timed = 0;  ///< The requests that `latencies` covers.
     std::uint64_t cached = 0;
+    std::uint64_t blocked = 0;
     // Since the cache was last emptied:
     /// The most frequent reason if the cache serves or stores next to nothing, otherwise Unknown.
     CacheOutcome uncached_reason = CacheOutcome::Unknown;

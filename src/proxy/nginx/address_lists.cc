@@ -1,9 +1,16 @@
 #include "proxy/nginx/address_lists.h"
 
+#include "proxy/nginx/blocking.h"
+#include "proxy/nginx/links.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/access_control.h"
 
 namespace scrimp::proxy {
+namespace {
+
+constexpr std::string_view listed_or_linked = "$scrimp_admitted";
+
+}  // namespace
 
 NginxAddressLists::NginxAddressLists(const service::RoutingTable& table) {
     // Longer names would soon overflow nginx's default hash table of variables.
@@ -37,13 +44,20 @@ void NginxAddressLists::write_rejection(Text& text, const service::Options& opti
         write_line_if(text, values.refer_to(variables_.at({Use::Deny, options.deny})),
                       "return 403;");
     }
-    if (options.allow.empty() || needs_either(options)) return;
-    write_line_if(text, values.refer_to(variables_.at({Use::Allow, options.allow})) + " != 1",
-                  "return 403;");
+    if (needs_link(options)) return write_stranger_rejection(text, nginx_link_name);
+    if (options.allow.empty()) return;
+    const std::string is_listed = values.refer_to(variables_.at({Use::Allow, options.allow}));
+    if (has_links(options))
+        text.line(fmt::format("set {} {}{};", listed_or_linked, is_listed, nginx_link_name));
+    if (needs_either(options)) return;
+    has_links(options) ? write_stranger_rejection(text, listed_or_linked)
+                       : write_line_if(text, is_listed + " != 1", "return 403;");
 }
 
 std::string NginxAddressLists::exemption(const service::Options& options,
                                          NginxSiteValues& values) const {
+    if (has_links(options))
+        return std::string(needs_either(options) ? listed_or_linked : nginx_link_name);
     return needs_either(options) ? values.refer_to(variables_.at({Use::Allow, options.allow})) : "";
 }
 

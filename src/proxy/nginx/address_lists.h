@@ -22,10 +22,11 @@ class NginxAddressLists {
     /// Writes a variable for each distinct list of networks to the http block.
     void write_variables(Text& text, const RenderOptions& options) const;
     /// Writes the lookups to the location at which a site's requests arrive.
+    /// NginxLinks::write_check() must come first.
     void write_rejection(Text& text, const service::Options& options,
                          NginxSiteValues& values) const;
-    /// Returns a variable that is 1 for the clients that `satisfy any` exempts from authentication,
-    /// or nothing without that option.
+    /// Returns a variable that has a value if a link or `satisfy any` exempts the client from
+    /// authentication, or nothing if the site has neither.
     [[nodiscard]] std::string exemption(const service::Options& options,
                                         NginxSiteValues& values) const;
 

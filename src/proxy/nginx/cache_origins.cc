@@ -39,6 +39,7 @@ service::Route origin_route(service::Route route, bool is_impatient) {
     service::Options options = *route.application.options;
     options.rate_limit.reset();
     options.www.reset();
+    options.bots.reset();
     options.redirects.clear();
     options.cors_origins.clear();
     options.response_headers.clear();

@@ -33,12 +33,12 @@ constexpr auto other_headers = std::to_array<std::string_view>(
      // CDNs add these.
      "CDN-Loop", "CF-Connecting-IP", "CF-Ray", "CF-Warp-Tag-ID", "Via"});
 
-/// Only scripts in the browser, or a CDN, read these cookies. The names must be exact: `_gat\w*`
-/// would also match `_gateway_session`.
+/// Only scripts in the browser, a CDN or the balancer read these cookies. The names must be exact:
+/// `_gat\w*` would also match `_gateway_session`.
 constexpr std::string_view analytics_cookie =
     R"((?:_ga|_gid|_gat|_(?:ga|gat|gac|gcl|dc_gtm)_[\w-]+|__utm[abctvz]|__gads|__gpi|__eoi|_fb[pc])"
     R"(|_pk_[\w.]+|_hj[A-Z]\w+|_cl[cs]k|_uet[sv]id|_ym_\w+|_ttp|_tt_enable_cookie|_pin_unauth)"
-    R"(|sbjs_\w+|__stripe_[ms]id|__cf_bm|_cfuvid|cf_clearance)=[^;,\s]*+)";
+    R"(|sbjs_\w+|__stripe_[ms]id|__cf_bm|_cfuvid|cf_clearance|scrimplb_(?:browser|share))=[^;,\s]*+)";
 
 constexpr std::string_view tracking_parameter =
     R"((?:utm_\w+|mtm_\w+|(?:fb|g|d|ms|tt|tw|y)cl(?:k)?id|[gw]braid|gad_(?:source|campaignid))"

@@ -24,7 +24,7 @@ void write_reading_guide(Text& text) {
 #   @scrimp_not_ours     An ACME challenge that Scrimp LB did not request.
 #
 # nginx has no directive that moves a request to a named location. "return 418" does that, together
-# with "error_page 418 = @name", and so do 419, 420, 427 and 497. Clients never see these statuses.
+# with "error_page 418 = @name", and so do 419, 420, 427, 432 to 436 and 497. No client sees these.
 # "try_files /none @name" also moves a request, but only after it has passed the guards.
 # "split_clients" with an empty key defines a constant, which a location can override with "set".
 )");

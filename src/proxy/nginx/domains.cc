@@ -38,7 +38,7 @@ NginxDomains nginx_domains(const service::RoutingTable& table, const service::Ro
 }
 
 bool needs_own_location(const service::Route& route) {
-    if (route.login_headers || holds_requests(route)) return true;
+    if (route.login_headers || route.receives_share_keys || holds_requests(route)) return true;
     const service::Application& application = route.application;
     if (is_grpc(application.protocol) || has_several_tls_names(application)) return true;
     if (!application.options) return false;

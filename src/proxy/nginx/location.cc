@@ -19,6 +19,7 @@
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/prefix.h"
 #include "proxy/generator/redirects.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
@@ -88,7 +89,8 @@ class PlaceWriter {
           forwarding_suffix_(named("")) {
         if (!options_.forward_auth) return;
         login_.emplace(NginxLogin{place.options, place.application, place.exemption, place.login,
-                                  place.login_tls, place.plain, place.number});
+                                  place.login_tls, place.plain, place.number,
+                                  place.route.receives_share_keys});
     }
 
     void write() {
@@ -107,6 +109,11 @@ class PlaceWriter {
         has_cache() ? write_counted_site(text_, "") : counter();
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
+        place_.links.write_check(text_, options_, place_.values);
+        // A cookie is valid for only one of the two domains.
+        if (receives_keys()) www();
+        if (receives_keys()) write_key_removal(text_);
+        write_blocking(text_, place_.has_bans, options_.bots.value_or(service::Bots::Allow));
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
@@ -116,7 +123,7 @@ class PlaceWriter {
                 text_, place_.values.refer_to(nginx_password_file_id(options_.basic_auth)),
                 place_.values.refer_to(place_.application.name.text()), place_.exemption);
         }
-        www();
+        if (!receives_keys()) www();
         is_restricted_ ? divert_redirects() : redirects();
         strip_prefix();
         if (has_cache()) cache();
@@ -138,6 +145,10 @@ class PlaceWriter {
     }
 
   private:
+    [[nodiscard]] bool receives_keys() const {
+        return place_.route.receives_share_keys && !place_.options.is_cache_origin;
+    }
+
     /// Selects the counter of concurrent requests.
     void counter() {
         if (!options_.concurrency_limit || (has_queue() && !is_named())) {
@@ -586,6 +597,10 @@ std::vector<service::Header> nginx_request_headers(const service::Route& route,
             add(name, value);
     }
     for (const std::string& name : nginx_removed_identity(route)) add(name, "");
+    if (has_links(options)) add(link_name_header, nginx_link_name);
+    if (route.receives_share_keys) {
+        for (const auto& [name, value] : headers_without_keys()) add(name, value);
+    }
     return own;
 }
 
@@ -643,9 +658,10 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
     text.close();
 }
 
-void write_closed_place(Text& text, std::string_view location,
-                        const service::RouteMatcher& matcher) {
+void write_closed_place(Text& text, std::string_view location, const service::RouteMatcher& matcher,
+                        bool removes_keys) {
     text.open(head_of(location, matcher));
+    if (removes_keys) write_key_removal(text);
     text.line("return 503;");
     write_if_unavailable(text, matcher.options().error_page);
     text.close();

@@ -26,6 +26,7 @@
 #include "proxy/generator/generator.h"
 #include "proxy/nginx/address_lists.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/links.h"
 #include "proxy/nginx/rate_limit.h"
 #include "proxy/nginx/site_values.h"
 #include "service/application/application.h"
@@ -70,10 +71,12 @@ struct NginxPlace {
     std::string_view upstream;    ///< The name of the route's own upstream.
     const FolderRules& folder;
     const NginxAddressLists& address_lists;
+    const NginxLinks& links;
     NginxSiteValues& values;
     NginxForwardings* forwardings;  ///< Null if the server has no other place.
     bool plain;                     ///< The server's port has no TLS.
     std::size_t number;             ///< Number of the place in its server.
+    bool has_bans = false;
     bool separates_long_lived = false;
     bool inherits_default_headers = false;  ///< The server block adds them to responses.
 };
@@ -96,8 +99,8 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
 
 /// Writes a closed place, which responds only with its application's 503 page. `location` is the
 /// matcher's path, or not_ours_location.
-void write_closed_place(Text& text, std::string_view location,
-                        const service::RouteMatcher& matcher);
+void write_closed_place(Text& text, std::string_view location, const service::RouteMatcher& matcher,
+                        bool removes_keys);
 
 // The location that answers ACME challenges (docs/tls.md). The proxy asks
 // the daemon over its challenge socket. If the daemon does not know the challenge, the request

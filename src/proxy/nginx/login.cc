@@ -1,12 +1,14 @@
 #include "proxy/nginx/login.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "proxy/generator/login.h"
 #include "proxy/nginx/error_pages.h"
+#include "proxy/nginx/links.h"
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/passwords.h"
 #include "proxy/nginx/quoting.h"
@@ -28,7 +30,7 @@ std::vector<std::string> nginx_removed_identity(const service::Route& route) {
 
 void write_login_exemptions(Text& text, const service::Options& options,
                             std::string_view exemption) {
-    if (!exemption.empty()) write_line_if(text, fmt::format("{} = 1", exemption), "return 204;");
+    if (!exemption.empty()) write_line_if(text, fmt::format("{} != ''", exemption), "return 204;");
     if (!options.forward_auth || options.forward_auth->open_paths.empty()) return;
     write_line_if(text,
                   fmt::format("$request_uri ~ \"^(?!{}){}\"", unclear_path_pattern,
@@ -86,6 +88,7 @@ void NginxLogin::write_question(Text& text) const {
         {"X-Forwarded-Uri", "$request_uri"},
         {"X-Original-Method", "$request_method"},
         {"X-Original-URL", fmt::format("{}://{}$request_uri", request.scheme, request.host)}};
+    if (receives_share_keys) std::ranges::copy(headers_without_keys(), std::back_inserter(own));
     if (tls) {
         own.push_back({"Host", tls->host});
         write_backend_tls(

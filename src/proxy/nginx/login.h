@@ -38,6 +38,7 @@ struct NginxLogin {
     const std::optional<service::LoginTls>& tls;
     bool plain;          ///< The server's port has no TLS.
     std::size_t number;  ///< Of the place in its server.
+    bool receives_share_keys;
 
     /// Writes to a location that passes requests on. With `basic-auth`, the password is checked
     /// first.

@@ -10,6 +10,7 @@
 #include "proxy/generator/traffic.h"
 #include "proxy/nginx/closing.h"
 #include "proxy/nginx/http_block.h"
+#include "proxy/nginx/links.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/traffic_reader.h"
@@ -36,7 +37,7 @@ constexpr std::string_view log_words = "access_log \"";
 
 void write_nginx_access_log(Text& text, const RenderOptions& options,
                             const service::RoutingTable& table,
-                            const std::vector<std::string>& upstream_names) {
+                            const std::vector<std::string>& upstream_names, bool expects_keys) {
     if (options.access_log_path.empty()) return;
     // The name of an upstream is that of its application, but for capital letters and numbers.
     text.open(nginx_application_map);
@@ -58,6 +59,7 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     text.close();
     std::string format(access_format);
     if (has_caches(table)) replace_all(format, "$upstream_addr", "$scrimp_upstream");
+    if (expects_keys) adapt_log_to_links(format);
     text.line(format);
 }
 
@@ -92,7 +94,8 @@ std::string nginx_log_link(std::string_view target, std::string_view kind) {
 }
 
 std::string nginx_access_log_in(std::string_view text) {
-    const std::size_t format = text.find(access_format.substr(0, access_format.find("$upstream")));
+    const std::size_t format =
+        text.find(access_format.substr(0, access_format.find("$request_uri")));
     if (format == std::string_view::npos) return {};
     const std::size_t begin = text.find(log_words, format);
     if (begin == std::string_view::npos) return {};
@@ -103,7 +106,7 @@ std::string nginx_access_log_in(std::string_view text) {
 namespace {
 
 constexpr std::string_view log_format =
-    "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site|$status|"
+    "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site|$status{}|"
     "$upstream_addr|$upstream_status|$upstream_header_time|$bytes_sent{}$scrimp_own';";
 
 std::string log_line(const RenderOptions& options) {
@@ -115,7 +118,8 @@ std::string log_line(const RenderOptions& options) {
 
 }  // namespace
 
-void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches) {
+void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches,
+                             bool blocks_requests) {
     if (options.traffic_socket.empty()) return;
     text.open("split_clients $request_id $scrimp_sample");
     text.line(fmt::format("{}% {};", 100.0 / sample_scale, sample_scale));
@@ -129,9 +133,9 @@ void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_
     text.open(R"(map "$request_method $http_user_agent" $scrimp_own)");
     text.line(fmt::format(R"("~^GET scrimplb-(?:serve|explain)$" {};)", nginx_own_request_mark));
     text.close();
-    text.line(fmt::format(log_format,
-                          closes_before_reload(options) ? " $http2$connection_requests" : "",
-                          has_caches ? "|$scrimp_hop" : ""));
+    text.line(
+        fmt::format(log_format, closes_before_reload(options) ? " $http2$connection_requests" : "",
+                    blocks_requests ? "$scrimp_blocked" : "", has_caches ? "|$scrimp_hop" : ""));
 }
 
 void write_nginx_traffic(Text& text, const RenderOptions& options, std::string_view site,

@@ -25,7 +25,7 @@ inline constexpr std::string_view nginx_application_map = "map $scrimp_site $scr
 /// RenderOptions::access_log_path, like the other one.
 void write_nginx_access_log(Text& text, const RenderOptions& options,
                             const service::RoutingTable& table,
-                            const std::vector<std::string>& upstream_names);
+                            const std::vector<std::string>& upstream_names, bool expects_keys);
 
 /// Writes to a server block, which then does not inherit the operator's access logs. Without
 /// RenderOptions::access_log_path, no log records the server's requests.
@@ -54,7 +54,8 @@ inline constexpr std::string_view nginx_error_link = "errors";
 
 /// Writes to the http block. Writes nothing without a RenderOptions::traffic_socket, like the
 /// others. With caches, the site's server reports a request, and its origin reports the attempts.
-void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches = false);
+void write_nginx_traffic_log(Text& text, const RenderOptions& options, bool has_caches = false,
+                             bool blocks_requests = false);
 
 /// Writes to a server block. `site`: the upstream that all of its requests have, or a variable;
 /// empty: write_nginx_site() names it.

@@ -41,6 +41,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/place_pattern.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
@@ -128,10 +129,13 @@ class Renderer {
         write_upload_zone(text_, options_);
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_, options_);
+        sites_.links().write_variables(text_);
+        write_blocking_variables(text_, table_);
         write_pages(text_, options_, table_, index_.closed());
         if (has_caches(table_)) write_cache_settings(text_, options_, table_);
-        write_nginx_traffic_log(text_, options_, has_caches(table_));
-        write_nginx_access_log(text_, options_, table_, upstream_names_);
+        write_nginx_traffic_log(text_, options_, has_caches(table_), nginx_blocking(table_).any());
+        write_nginx_access_log(text_, options_, table_, upstream_names_,
+                               sites_.links().expects_keys());
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
@@ -330,7 +334,8 @@ class Renderer {
                            .otherwise = otherwise,
                            .plain = is_plain(port),
                            .separates_long_lived = separates_long_lived(table_),
-                           .has_challenges = has_challenges(port)});
+                           .has_challenges = has_challenges(port),
+                           .has_bans = !table_.bans->empty()});
     }
 
     /// Writes to a server that finds the upstream in its port's map, if it has sites at all.
@@ -576,6 +581,7 @@ void hide_nginx_secrets(std::string& line) {
     hide_header_value(line, "_set_header ", "$");
     hide_header_value(line, "add_header ", "$");
     hide_site_header(line);
+    hide_link_hash(line);
     hide_after(line, nginx_note_mark);
 }
 

@@ -222,7 +222,7 @@ void write_password_locations(Text& text, bool has_exemptions) {
     // nginx skips auth_basic in a subrequest, so that directive here would allow everybody.
     text.open(fmt::format("location = {}", nginx_password_subrequest));
     text.line("internal;");
-    if (has_exemptions) write_line_if(text, "$scrimp_exempt = 1", "return 204;");
+    if (has_exemptions) write_line_if(text, "$scrimp_exempt != ''", "return 204;");
     text.line("rewrite ^ /password/$host break;");
     text.line("client_max_body_size 0;");
     write_check_forwarding(text, "$scrimp_passwords", "$scrimp_realm");

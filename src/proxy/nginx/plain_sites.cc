@@ -1,6 +1,7 @@
 #include "proxy/nginx/plain_sites.h"
 
 #include <fmt/format.h>
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
@@ -50,6 +51,7 @@ void write_not_ours(Text& text, const NginxPlainSites& sites) {
     text.open(fmt::format("location {}", not_ours_location));
     write_unserved(text, sites);
     if (!sites.to.empty()) {
+        write_blocking(text, sites.has_bans);
         write_counted_site(text, sites.to);
         // That location does not count the daemon's try. A proxy_pass here could cost a TLS
         // context.
@@ -73,12 +75,14 @@ void write_plain_sites(Text& text, const RenderOptions& options, const NginxPlai
     text.open("location /");
     write_unserved(text, sites);
     if (forwards) {
+        write_blocking(text, sites.has_bans);
         write_sorting(text, options, "");
         write_plain_pass(text, Traffic::Usual, sites);
     }
     write_if_unavailable(text);
     text.close();
     if (forwards) write_traffic_locations(text, options, sites);
+    write_blocking_locations(text, {.has_bans = forwards && sites.has_bans});
     write_unavailable(text, options);
     if (sites.has_challenges) write_not_ours(text, sites);
 }

@@ -17,6 +17,7 @@ struct NginxPlainSites {
     bool plain = false;  ///< The server has no TLS.
     bool separates_long_lived = false;
     bool has_challenges = false;  ///< The server needs not_ours_location.
+    bool has_bans = false;
 };
 
 /// Writes to the open server block, which must have write_server_defaults().

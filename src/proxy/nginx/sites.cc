@@ -11,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/secrets.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/cache_requests.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
@@ -68,6 +69,7 @@ NginxSites::NginxSites(const service::RoutingTable& table, const RenderOptions& 
       plain_ports_(service::plain_ports(table, options.http_port)),
       logins_(table.routes),
       address_lists_(table),
+      links_(table, options),
       underscores_(table, options) {}
 
 std::size_t NginxSites::upstream_owner(std::size_t route) const {
@@ -143,14 +145,7 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     }
     if (rules.back().path != "/") write_nobody(text, "/", paths.port);
     write_unavailable(text, options_, std::move(pages));
-    bool has_passwords = false;
-    bool has_exemptions = false;
-    for (const service::RouteMatcher& rule : rules) {
-        if (rule.options().basic_auth.empty()) continue;
-        has_passwords = true;
-        has_exemptions |= needs_either(rule.options());
-    }
-    if (has_passwords) write_password_locations(text, has_exemptions);
+    write_access_locations(text, paths);
     const auto has_cache = [](const service::RouteMatcher& rule) {
         return !rule.is_closed() && rule.route->cache.epoch != 0;
     };
@@ -161,6 +156,24 @@ void NginxSites::write(Text& text, const NginxPaths& paths, bool has_challenges,
     if (receiver == nullptr || !receiver->needs_rule)
         return write_nobody(text, not_ours_location, paths.port);
     write_rule(not_ours_location, *receiver);
+}
+
+void NginxSites::write_access_locations(Text& text, const NginxPaths& paths) const {
+    bool has_passwords = false;
+    bool has_exemptions = false;
+    bool removes_keys = false;
+    NginxBlocking blocking{.has_bans = !table_.bans->empty()};
+    for (const service::RouteMatcher& rule : paths.host->rules()) {
+        removes_keys |=
+            rule.is_closed() ? table_.has_closed_guards : rule.route->receives_share_keys;
+        if (!rule.is_closed()) blocking.add(rule.options());
+        if (rule.options().basic_auth.empty()) continue;
+        has_passwords = true;
+        has_exemptions |= needs_either(rule.options()) || has_links(rule.options());
+    }
+    if (has_passwords) write_password_locations(text, has_exemptions);
+    if (removes_keys) write_key_location(text, options_, is_plain(paths.port));
+    write_blocking_locations(text, blocking);
 }
 
 void NginxSites::write_origin(Text& text, const RenderOptions& options, const Origin& origin,
@@ -184,7 +197,8 @@ void NginxSites::write_location(Text& text, const Location& location,
         text.line("return 421;");
         return text.close();
     }
-    if (matcher.is_closed()) return write_closed_place(text, location.name, matcher);
+    if (matcher.is_closed())
+        return write_closed_place(text, location.name, matcher, table_.has_closed_guards);
     const service::Route& route = *matcher.route;
     const std::size_t index = location.route;
     const service::Application& application = route.application;
@@ -219,10 +233,12 @@ void NginxSites::write_location(Text& text, const Location& location,
                        .folder = location.options.is_cache_origin ? FolderRules()
                                                                   : folder_rules(index_, matcher),
                        .address_lists = address_lists_,
+                       .links = links_,
                        .values = values,
                        .forwardings = location.forwardings,
                        .plain = is_plain(location.port),
                        .number = location.number,
+                       .has_bans = !table_.bans->empty() && !location.options.is_cache_origin,
                        .separates_long_lived = separates_long_lived(table_),
                        .inherits_default_headers = location.inherited.has_default_headers});
 }

@@ -56,6 +56,7 @@ class NginxSites {
     void write_origin(Text& text, const RenderOptions& options, const Origin& origin,
                       NginxSiteValues& values) const;
     [[nodiscard]] const NginxAddressLists& address_lists() const { return address_lists_; }
+    [[nodiscard]] const NginxLinks& links() const { return links_; }
     [[nodiscard]] const NginxUnderscores& underscores() const { return underscores_; }
 
   private:
@@ -76,6 +77,8 @@ class NginxSites {
     };
     Inherited write_inherited(Text& text, const NginxPaths& paths, NginxSiteValues& values) const;
     void write_location(Text& text, const Location& location, NginxSiteValues& values) const;
+    /// Writes the named locations that the places' guards and `bots` need.
+    void write_access_locations(Text& text, const NginxPaths& paths) const;
     /// Answers requests for paths that no application has.
     void write_nobody(Text& text, std::string_view location, std::uint16_t port) const;
 
@@ -88,6 +91,7 @@ class NginxSites {
     std::set<std::uint16_t> plain_ports_;
     service::LoginServices logins_;
     NginxAddressLists address_lists_;
+    NginxLinks links_;
     NginxUnderscores underscores_;
 };
 

@@ -11,6 +11,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/http_block.h"
 #include "proxy/nginx/logs.h"
@@ -40,16 +41,26 @@ void write_half_close(Text& text, const RenderOptions& options) {
     if (nginx_version(options) >= half_close_since) text.line("proxy_half_close on;");
 }
 
+/// A banned client's connection goes to an upstream with this prefix, which has no live server.
+/// Unlike `deny`, the lookup takes the same time for any number of bans.
+constexpr std::string_view banned_prefix = "banned-";
+
+void write_stream_bans(Text& text, std::span<const Network> bans) {
+    write_ban_list(text, bans);
+    text.line(fmt::format("map $scrimp_banned $scrimp_ban_prefix {{ 1 {}; }}", banned_prefix));
+}
+
 class StreamWriter {
   public:
     StreamWriter(Text& text, const service::Route& route, const std::string& name,
-                 const RenderOptions& render)
+                 const RenderOptions& render, bool has_bans)
         : text_(text),
           route_(route),
           options_(*route.application.options),
           name_(name),
           udp_(route.application.protocol == service::Protocol::Udp),
-          render_(render) {}
+          render_(render),
+          has_bans_(has_bans) {}
 
     /// `inner`: where an application that holds its own certificate listens.
     void write(std::string_view zone, std::string_view inner) {
@@ -58,6 +69,9 @@ class StreamWriter {
         write_servers(text_, options_.balance.value_or(service::Balance::RoundRobin),
                       route_.upstreams, {.failures_max = nginx_failures_max});
         text_.close();
+        if (has_bans_)
+            text_.line(
+                fmt::format("upstream {}{} {{ server 127.0.0.1:1 down; }}", banned_prefix, name_));
         text_.open("server");
         if (nginx_http(render_).links_logs) write_nginx_error_log(text_, render_);
         if (passes_tls(route_.application)) {
@@ -81,7 +95,7 @@ class StreamWriter {
                                                         udp_ ? udp_timeout : tcp_timeout))));
         if (!udp_) write_half_close(text_, render_);
         if (options_.proxy_protocol.value_or(false)) text_.line("proxy_protocol on;");
-        text_.line(fmt::format("proxy_pass {};", name_));
+        text_.line(fmt::format("proxy_pass {}{};", has_bans_ ? "${scrimp_ban_prefix}" : "", name_));
         text_.close();
     }
 
@@ -92,6 +106,7 @@ class StreamWriter {
     const std::string& name_;
     bool udp_;
     const RenderOptions& render_;
+    bool has_bans_;
 };
 
 /// `number` counts the applications whose TLS is passed on.
@@ -150,15 +165,19 @@ void write_streams(Text& text, const service::RoutingTable& table,
     std::string zone = fmt::format("zone scrimp_streams {}k;", kilobytes);
     std::vector<std::string> inner(table.routes.size());
     std::size_t passed = 0;
-    bool has_share_zones = false;
+    bool is_first = true;
     for (std::size_t i = 0; i < table.routes.size(); ++i) {
         const service::Application& application = table.routes[i].application;
         if (has_requests(application)) continue;
         if (passes_tls(application)) inner[i] = inner_address(++passed, application.listen_port);
         write_note(text, application);
         Text file;
-        if (!std::exchange(has_share_zones, true)) write_stream_share_zones(file);
-        StreamWriter(file, table.routes[i], names[i], options).write(zone, inner[i]);
+        if (std::exchange(is_first, false)) {
+            write_stream_share_zones(file);
+            if (table.bans) write_stream_bans(file, *table.bans);
+        }
+        StreamWriter(file, table.routes[i], names[i], options, !table.bans->empty())
+            .write(zone, inner[i]);
         zone = "zone scrimp_streams;";
         write_as_comments(text, std::move(file));
     }

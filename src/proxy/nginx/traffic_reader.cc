@@ -8,6 +8,7 @@
 
 #include "proxy/generator/early_hints.h"
 #include "proxy/generator/traffic.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/loopback.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/upstream_names.h"
@@ -87,6 +88,8 @@ class NginxTrafficReader final : public TrafficReader {
         std::string_view site = take_value(text, "|");
         take_scheme(site);
         const std::string_view status = take_value(text, "|");
+        if (status.ends_with(nginx_blocked_mark))
+            return traffic.add(now, site, {.requests = 0, .blocked = scale});
         std::string_view endpoints = take_value(text, "|");
         std::string_view statuses = take_value(text, "|");
         std::string_view latencies = take_value(text, "|");

@@ -18,6 +18,7 @@
 #include "proxy/generator/names.h"
 #include "proxy/generator/shared_certificates.h"
 #include "proxy/generator/verify.h"
+#include "proxy/nginx/blocking.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/logs.h"
@@ -70,6 +71,8 @@ class TextReader {
             } else if (line.starts_with(nginx_certificate_map) || line.starts_with("map $host ")) {
                 while (!rest_.empty() && next_line() != "}") {
                 }
+            } else if (line.starts_with(nginx_ban_list)) {
+                read_ban_list();
             } else if (line.starts_with(nginx_application_map)) {
                 read = read_names();
             } else if (skip(line, "if ($host = ")) {
@@ -112,6 +115,16 @@ class TextReader {
             if (!read_lead(*port, domain, line)) return false;
         }
         return false;
+    }
+
+    void read_ban_list() {
+        bans_.clear();  // The stream block has the same list.
+        while (true) {
+            std::string_view line = next_line();
+            const auto network = parse_network(take_word(line));
+            if (!network) return;
+            bans_.push_back(*network);
+        }
     }
 
     /// Reads lines such as "scrimp_web_2 web;" of applications whose upstream has another name.
@@ -224,6 +237,7 @@ class TextReader {
 
     std::optional<service::RoutingTable> make_table(std::uint16_t port_of_nobody) {
         service::RoutingTable table;
+        table.bans = service::Shared(std::move(bans_));
         if (!closed_.empty()) {
             auto closed = read_closed_note(closed_);
             if (!closed) return std::nullopt;
@@ -258,6 +272,7 @@ class TextReader {
     std::string_view rest_;
     std::map<std::string_view, Found> found_;  ///< By the name of the upstream.
     std::vector<std::string_view> order_;
+    std::vector<Network> bans_;
     std::map<std::string_view, std::string_view> names_of_;  ///< Applications, by their upstreams.
     std::uint16_t port_ = 0;    ///< The port of the current server block.
     std::string_view names_{};  ///< Names in the last server_name.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
 #include "proxy/nginx/nginx.h"
 
@@ -95,6 +96,26 @@ TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
     EXPECT_TRUE(noted) << noted.error().message;
     all.routes[0].login_headers->emplace_back("x y");
     EXPECT_FALSE(check_nginx_rendering(text_of(all, with), with));
+}
+
+TEST(NginxReading, accepts_links_bots_and_bans) {
+    service::RoutingTable all = {
+        .routes = {route("blog", 443, {"blog.example"}), route("photos", 443, {"photos.example"})},
+        .bans = service::Shared(std::vector{*parse_network("203.0.113.0/24")})};
+    all.routes[1].application.options = service::SharedOptions(service::Options{
+        .share = std::vector<service::ShareLink>{{"gran", std::string(32, 'a'), 1'800'000'000}},
+        .bots = service::Bots::Challenge});
+    all.routes[1].receives_share_keys = true;
+    const std::string text = text_of(all);
+    const auto checked = check_nginx_rendering(text, options());
+    EXPECT_TRUE(checked) << checked.error().message;
+    const std::string hash = "qqqqqqqqqqqqqqqqqqqqqg";
+    EXPECT_NE(text.find(hash), std::string::npos);
+    EXPECT_EQ(without_secrets(text).find(hash), std::string::npos);
+    EXPECT_EQ(without_secrets(text).find(std::string(32, 'a')), std::string::npos);
+    EXPECT_TRUE(shows_guards("nginx", text));
+    all.routes.pop_back();
+    EXPECT_FALSE(shows_guards("nginx", text_of(all)));
 }
 
 TEST(NginxReading, accepts_either_way_to_an_upstream_and_what_the_operator_sets) {

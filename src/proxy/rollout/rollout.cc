@@ -43,6 +43,9 @@ std::string describe_change(const Source& before, const Attempt& attempt) {
     std::string routes = describe_difference(before.routes, after.routes);
     if (!routes.empty()) return routes;
     if (before.closed != after.closed) return "the set of closed sites changed";
+    if (before.table && before.table->bans != after.table->bans) return "bans";
+    if (before.table && before.table->local_networks != after.table->local_networks)
+        return "the local network changed";
     return before.certificates != after.certificates ? "certificates" : "";
 }
 
@@ -59,6 +62,7 @@ std::unique_ptr<Patch> plan_patch(const Context& context) {
     const bool can_patch = context.generator.patch != nullptr && context.can_ask() &&
                            !context.config.runtime_socket.empty();
     if (!is_known || !changes_only_routes || !can_patch) return nullptr;
+    if (served.source.table->local_networks != attempt.source.table->local_networks) return nullptr;
     return context.generator.patch({served.source.routes, attempt.source.routes,
                                     context.config.target_path, attempt.generation});
 }

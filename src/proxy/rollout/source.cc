@@ -30,6 +30,8 @@ service::RoutingTable Source::to_table() const {
     for (const service::Route* route : routes) copy.routes.push_back(*route);
     copy.closed = closed;
     copy.offline = table->offline;
+    copy.bans = table->bans;
+    copy.local_networks = table->local_networks;
     copy.has_closed_guards =
         table->has_closed_guards ||
         std::ranges::any_of(table->routes, [this](const service::Route& route) {

@@ -280,13 +280,15 @@ void DirectoryWatch::note_change() {
     settled_.arm(std::min(now + quiet, first_change_ + times_.longest));
 }
 
-AddressWatch::AddressWatch(boost::asio::io_context& loop, std::function<void()> changed)
+AddressWatch::AddressWatch(boost::asio::io_context& loop, std::function<void()> changed,
+                           bool watches_routes)
     : news_(loop), changed_(std::move(changed)) {
     const int news = ::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE);
     if (news >= 0) news_.assign(news);
     sockaddr_nl groups{};
     groups.nl_family = AF_NETLINK;
     groups.nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR;
+    if (watches_routes) groups.nl_groups |= RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_ROUTE;
     if (news < 0 || ::bind(news, reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0) {
         log_warning("changes of this machine's addresses are not noticed: " +
                     std::generic_category().message(errno));

@@ -105,7 +105,8 @@ class AddressWatch {
   public:
     /// `changed` is called from the loop, once for all changes that are pending. If the kernel does
     /// not report changes, a warning is logged and `changed` is never called.
-    AddressWatch(boost::asio::io_context& loop, std::function<void()> changed);
+    AddressWatch(boost::asio::io_context& loop, std::function<void()> changed,
+                 bool watches_routes = false);
 
   private:
     void wait();

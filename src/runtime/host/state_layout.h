@@ -23,6 +23,8 @@ inline constexpr StoredFile offline{"offline.json", Node, 32 * megabyte, KeepCop
                                     "offline machines are not known"};
 inline constexpr StoredFile decisions{"decisions.json", Node, 8 * megabyte, KeepCopy,
                                       "decisions about machines are fetched from other members"};
+inline constexpr StoredFile bans{"bans.json", Node, 8 * megabyte, KeepCopy,
+                                 "bans were lost, unless another balancer has them"};
 inline constexpr StoredFile outage{"outage.json", Node, 1024, Warn, "an alert may be repeated"};
 inline constexpr StoredFile checks{"checks.json", Node, 16 * megabyte, Warn,
                                    "the results of earlier checks are not used"};
@@ -43,9 +45,10 @@ inline constexpr StoredFile node_name{"node-name", Machine, 600};
 inline constexpr StoredFile history_index{"history/index.json", Machine, megabyte / 16};
 
 /// The files above, which a node replaces as a whole.
-inline constexpr std::array rewritten_files{
-    members,  maintenance,    offline,     decisions,    outage, checks,    alerts,       inventory,
-    lockouts, public_members, acme_ledger, acme_account, tunnel, node_name, history_index};
+inline constexpr std::array rewritten_files{members,  maintenance,    offline,       decisions,
+                                            outage,   checks,         alerts,        inventory,
+                                            lockouts, public_members, acme_ledger,   acme_account,
+                                            tunnel,   node_name,      history_index, bans};
 
 // Each of these is a folder, and the limit applies to each file in it.
 inline constexpr StoredFile generations{"history", Machine, 32 * megabyte};

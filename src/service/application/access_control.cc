@@ -32,9 +32,26 @@ bool has_guard_of(GuardKind kind, const Options& options) {
     return has;
 }
 
-/// Whether `satisfy` concerns one of its rules.
-bool has_allow_or_login(const Options& options) {
-    return has_guard_of(GuardKind::Address, options) || has_login(options);
+/// Returns true if `options` may allow a client that this one rule of `guard` rejects.
+template <class Row>
+bool is_weaker_in(const Row& row, const Options& options, const Options& guard) {
+    const bool has_both = row.is_set(guard) && row.is_set(options);
+    const bool admits_more =
+        has_both && row.role.admits_more(options.*row.member, guard.*row.member);
+    const bool is_missing = row.is_set(guard) && !row.is_set(options);
+    switch (row.role.kind) {
+        case GuardKind::Absolute:
+            break;
+        case GuardKind::Address:
+        case GuardKind::Login:
+            if (needs_link(options)) return false;
+            if (needs_link(guard)) return row.is_set(options);
+            break;
+        case GuardKind::Link:
+            if (!row.is_set(guard)) return has_allow_or_login(guard) && has_links(options);
+            return admits_more || (is_missing && !has_allow_or_login(options));
+    }
+    return admits_more || is_missing;
 }
 
 /// An exception holds only if it does for all backends whose rules it concerns.
@@ -67,7 +84,7 @@ std::vector<std::string_view> guards_of(const Options& options) {
 std::uint64_t guard_level(const Options& options) {
     std::uint64_t level = 0;
     for_each_guard([&](const auto& row) {
-        if (row.is_set(options)) level = std::max(level, row.since.level);
+        if (row.is_set(options)) level = std::max(level, row.level(options));
     });
     return level;
 }
@@ -78,6 +95,18 @@ bool has_guard(const Options& options) {
 
 bool has_login(const Options& options) {
     return has_guard_of(GuardKind::Login, options);
+}
+
+bool has_allow_or_login(const Options& options) {
+    return has_guard_of(GuardKind::Address, options) || has_login(options);
+}
+
+bool has_links(const Options& options) {
+    return options.share && !options.share->empty();
+}
+
+bool needs_link(const Options& options) {
+    return options.share && !has_allow_or_login(options);
 }
 
 bool needs_either(const Options& options) {
@@ -106,10 +135,7 @@ std::vector<std::string_view> missing_guards(const Options& options, const Optio
 
 std::vector<std::string_view> weaker_rules(const Options& options, const Options& guard) {
     if (refuses_everybody(options)) return {};
-    auto keys = guards_where([&](const auto& row) {
-        return row.is_set(guard) && (!row.is_set(options) ||
-                                     row.role.admits_more(options.*row.member, guard.*row.member));
-    });
+    auto keys = guards_where([&](const auto& row) { return is_weaker_in(row, options, guard); });
     if (has_login(guard) && !skips_preflights(guard) && skips_preflights(options)) {
         keys.push_back(option_key::skip_auth_preflight);
     }
@@ -167,6 +193,14 @@ void merge_guards(Options& settled, std::span<const Options* const> announced) {
         if (merged) settled.*row.member = *std::move(merged);
     });
     merge_exceptions(settled, announced);
+    const auto passes_no_links = [](const Options* each) {
+        return !each->share && has_allow_or_login(*each);
+    };
+    if (settled.share && std::ranges::any_of(announced, passes_no_links)) {
+        settled.share->clear();
+        admits_nobody |=
+            std::ranges::any_of(announced, [](const Options* each) { return needs_link(*each); });
+    }
     if (admits_nobody) refuse_everybody(settled);
 }
 
@@ -175,6 +209,8 @@ void add_missing_rules(Options& settled, const Options& earlier) {
     for_each_guard([&](const auto& row) {
         if (!row.is_set(settled)) taken.*row.member = earlier.*row.member;
     });
+    // The links may belong to the site around a path, and must not pass the path's own guard.
+    if (has_allow_or_login(settled)) taken.share.reset();
     // An exception holds only if it did for the rules of both.
     if (has_login(taken) && (!has_login(settled) || skips_preflights(settled))) {
         settled.skip_auth_preflight = earlier.skip_auth_preflight;

@@ -1,6 +1,7 @@
 // Access control of an application: the options whose rows say that they are guards
 // (option_rows.h), and two exceptions. With `skip-auth-preflight`, preflight requests of CORS need
 // no login, since browsers send none. With `satisfy` `any`, either `allow` or the login is enough.
+// `share` is both: it closes a site that has neither of those two, and its links pass them.
 //
 // Other differences among the backends of one application are settled by a vote
 // (service/routing/site_options.h). A guard is not: one backend without it, or with a weaker one,
@@ -26,6 +27,11 @@ namespace scrimp::service {
 /// The lowest level of a balancer that knows all these guards; 0 without a guard.
 [[nodiscard]] std::uint64_t guard_level(const Options& options);
 [[nodiscard]] bool has_login(const Options& options);
+/// Returns true if the site has a guard that a link passes.
+[[nodiscard]] bool has_allow_or_login(const Options& options);
+[[nodiscard]] bool has_links(const Options& options);
+/// Returns true if a link is the only way in.
+[[nodiscard]] bool needs_link(const Options& options);
 /// Whether there are `allow` and a login, and a client needs only one of them.
 [[nodiscard]] bool needs_either(const Options& options);
 /// Whether there is a login, but not for preflight requests.
@@ -54,7 +60,8 @@ void add_bans(Options& path, const Options& around);
 /// `announced` has the options of the backends in one pool, in the order of the vote. `settled` is
 /// one of them, and gets the guards of all, each merged by its rule (guard_rules.h). Preflight
 /// requests need a login unless all that have one let them pass. Either of `allow` and the login is
-/// enough only if it is for all that have one of them.
+/// enough only if it is for all that have one of them. Likewise, links pass only if all of those
+/// have links.
 void merge_guards(Options& settled, std::span<const Options* const> announced);
 
 /// Takes over those rules that `settled` does not have.

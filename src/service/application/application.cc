@@ -186,7 +186,8 @@ std::optional<std::string> option_conflict(const Application& application) {
         return "tls-passthrough: the application terminates TLS itself; omit protocol, or set it "
                "to https";
     }
-    if (passes_tls(application) && (has_login(options) || !options.client_ca.empty())) {
+    if (passes_tls(application) &&
+        (has_login(options) || !options.client_ca.empty() || options.share)) {
         return "tls-passthrough: the balancer sees no requests, so it cannot ask for a login or a "
                "certificate";
     }

@@ -117,7 +117,7 @@ TEST(Conditions, do_not_escape_an_escaped_reason_again) {
 
 TEST(AnnouncementExtras, of_a_balancer_say_that_it_acknowledges) {
     EXPECT_EQ(render_announcement(Role::LoadBalancer, {}, {.acknowledges = true}),
-              R"({"type":"load-balancer","scrimplb":9})");
+              R"({"type":"load-balancer","scrimplb":10})");
     EXPECT_FALSE(parse_announcement(R"({"type":"load-balancer","scrimplb":2})")->answers_calls);
     EXPECT_TRUE(parse_announcement(R"({"type":"load-balancer","scrimplb":1})")->acknowledges);
     EXPECT_EQ(parse_announcement(R"({"type":"load-balancer","scrimplb":1})")->level, 1U);

@@ -12,6 +12,7 @@ namespace {
 using Networks = std::vector<Network>;
 using Credentials = std::vector<Credential>;
 using LoginOption = std::optional<ForwardAuth>;
+using LinkOption = std::optional<std::vector<ShareLink>>;
 
 bool is_within(const Network& inner, const Network& outer) {
     return inner.prefix >= outer.prefix && outer.contains(inner.base);
@@ -80,6 +81,12 @@ std::optional<LoginOption> merge_logins(std::span<const LoginOption* const> logi
     return merged;
 }
 
+std::optional<LinkOption> merge_links(std::span<const LinkOption* const> lists) {
+    std::vector<ShareLink> common = lists.front()->value();
+    for (const LinkOption* const each : lists) common = shared_by(common, each->value());
+    return LinkOption(std::move(common));
+}
+
 }  // namespace
 
 namespace guard_rule {
@@ -107,6 +114,11 @@ constexpr GuardRule<std::string> authorities = {
     GuardKind::Absolute,
     [](std::span<const std::string* const> values) { return std::optional(*values.front()); },
     [](const std::string& value, const std::string& other) { return value != other; }};
+
+constexpr GuardRule<LinkOption> links = {
+    GuardKind::Link, merge_links, [](const LinkOption& value, const LinkOption& other) {
+        return !std::ranges::includes(other.value(), value.value());
+    }};
 
 }  // namespace guard_rule
 }  // namespace scrimp::service

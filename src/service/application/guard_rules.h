@@ -18,6 +18,7 @@ enum class GuardKind : std::uint8_t {
     Absolute,  ///< None.
     Address,   ///< With `satisfy` `any`, a login is enough instead.
     Login,     ///< With `satisfy` `any`, an address is enough. Preflight requests may skip it.
+    Link,      ///< A link passes the two kinds above. Without those, only links pass.
 };
 
 template <class Member>
@@ -42,6 +43,8 @@ extern const GuardRule<std::vector<Credential>> password;
 extern const GuardRule<std::optional<ForwardAuth>> login_service;
 /// The first value.
 extern const GuardRule<std::string> authorities;
+/// The links that all lists have.
+extern const GuardRule<std::optional<std::vector<ShareLink>>> links;
 }  // namespace guard_rule
 
 }  // namespace scrimp::service

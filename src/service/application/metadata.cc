@@ -10,7 +10,7 @@
 //
 //   {"type":"backend","applications":[…],"withheld":[{…,"state":"draining","reason":"…"}],
 //    "permit":"…"}
-//   {"type":"load-balancer","scrimplb":9}
+//   {"type":"load-balancer","scrimplb":10}
 //
 // A balancer may have applications, too. The original ignores them there.
 //

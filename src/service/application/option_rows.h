@@ -6,6 +6,7 @@
 // digests list options in the order of the rows, so add new rows at the end.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -46,6 +47,9 @@ inline constexpr struct Exception {
 struct Since {
     std::uint64_t level;
 };
+
+/// The first level that knows `lan` in `allow`.
+inline constexpr std::uint64_t lan_level = 10;
 
 /// The smallest part of a site for which an option can be set.
 enum class OptionScope : std::uint8_t {
@@ -98,10 +102,20 @@ struct OptionRow {
 
     [[nodiscard]] bool is_set(const Options& options) const { return options.*member != Member{}; }
 
-    /// Like is_set(), but returns false for a flag that is set to its default.
+    /// Returns the first level that can apply the option's value.
+    [[nodiscard]] std::uint64_t level(const Options& options) const {
+        if constexpr (std::is_same_v<Member, std::vector<Network>>) {
+            if (std::ranges::count(options.*member, lan_network) > 0) return lan_level;
+        }
+        return since.level;
+    }
+
+    /// Like is_set(), but returns false for a switch that is set to its default.
     [[nodiscard]] bool has_effect(const Options& options) const {
         if constexpr (std::is_same_v<Member, std::optional<bool>>) {
             return options.*member == (default_json != "true");
+        } else if constexpr (std::is_same_v<Member, std::optional<Bots>>) {
+            return options.*member > Bots::Allow;
         } else {
             return is_set(options);
         }
@@ -158,9 +172,11 @@ inline constexpr std::tuple option_rows = {
         option_key::proxy_protocol, &Options::proxy_protocol, codec::flag, option_role::tuning,
         Since{1}, Applies(OptionScope::Site, Protocols::All, Announced::Always, Directives::Shared),
         Shown::All, "send the client's address to the backend with the PROXY protocol", "false"},
-    OptionRow{option_key::allow, &Options::allow, codec::networks, guard_rule::allow, Since{1},
+    OptionRow{option_key::allow, &Options::allow, codec::clients, guard_rule::allow, Since{1},
               Applies(OptionScope::Path, Protocols::All, Announced::Always, Directives::Own),
-              Shown::All, "allow only these IP addresses and networks; other clients receive 403"},
+              Shown::All,
+              "allow only these IP addresses and networks, or `lan` for [the local "
+              "network](access-control.md#the-local-network); other clients receive 403"},
     OptionRow{option_key::deny, &Options::deny, codec::networks, guard_rule::deny, Since{1},
               Applies(OptionScope::Path, Protocols::All, Announced::Always, Directives::Own),
               Shown::All,
@@ -348,6 +364,17 @@ inline constexpr std::tuple option_rows = {
               "the primary and the standby use the same data, or have none, so the site always "
               "[fails back](health.md#failback) automatically",
               "false"},
+    OptionRow{option_key::share, &Options::share, codec::share_links, guard_rule::links, Since{10},
+              Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
+              Shown::Nothing,
+              "the [links](links-and-bots.md#share-a-site-with-a-link) that `scrimplb share` has "
+              "created"},
+    OptionRow{option_key::bots, &Options::bots, codec::bots, option_role::tuning, Since{10},
+              Applies(OptionScope::Path, Protocols::Http, Announced::Always, Directives::Own),
+              Shown::All,
+              "[reject AI crawlers and scrapers](links-and-bots.md#block-bots); `challenge` also "
+              "tests browsers",
+              R"("allow")"},
 };
 
 /// Calls `visit` with each row, in order.

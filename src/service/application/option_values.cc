@@ -12,6 +12,7 @@
 #include "base/quoting.h"
 #include "base/strings.h"
 #include "service/application/application.h"
+#include "service/application/share_links.h"
 #include "text/canonical.h"
 #include "text/duration.h"
 #include "text/edited_text.h"
@@ -35,6 +36,8 @@ constexpr std::array<std::string_view, 4> balances = {"round-robin", "least-conn
 constexpr std::array<std::string_view, 2> www_ways = {"add", "remove"};
 
 constexpr std::array<std::string_view, 2> satisfy_ways = {"all", "any"};
+constexpr std::array<std::string_view, 3> bots_words = {"allow", "block", "challenge"};
+constexpr std::string_view lan_word = "lan";
 
 constexpr unsigned canary_share_max = 99;
 
@@ -179,6 +182,11 @@ Result<std::vector<Credential>> read_credentials(const Json& value) {
     const auto twice = std::ranges::adjacent_find(*list, {}, &Credential::user);
     if (twice != list->end()) return fail("'" + twice->user + "' has more than one password");
     return list;
+}
+
+Result<std::vector<ShareLink>> read_share_links(const Json& value) {
+    auto list = read_list<ShareLink>(value, share_links_max, text_with(parse_share_link));
+    return list.and_then(check_distinct_links).and_then([&list] { return list; });
 }
 
 /// {"x-a":"b","x-c":null}; the keys of a JSON object are unique and sorted.
@@ -352,18 +360,30 @@ void write_certificates(JsonWriter& json, const std::string& pem) {
     json.value(all);
 }
 
+Result<Network> parse_client(std::string_view text) {
+    return text == lan_word ? lan_network : parse_network(text);
+}
+
+Result<Json> spell_client(const Json& typed) {
+    const bool is_lan =
+        typed.is_string() && lower(canonical::plain_text(typed.get<std::string>())) == lan_word;
+    return is_lan ? Json(lan_word) : canonical::network(typed);
+}
+
 /// An empty list is an error: it would count as unset and admit everyone, where its author meant no
 /// one.
+template <auto parse>
 Result<std::vector<Network>> read_networks(const Json& value) {
     if (value.is_array() && value.empty()) {
         return fail("is empty; leave it out, or name networks, 0.0.0.0/0 and ::/0 for all");
     }
-    return read_list<Network>(value, guard_networks_max, text_with(parse_network));
+    return read_list<Network>(value, guard_networks_max, text_with(parse));
 }
 
 /// One backend has fewer networks than a route, which has those of all.
+template <canonical::Entry spell>
 Result<Json> spell_networks(const Json& typed) {
-    Result<Json> list = canonical::list_of_words(typed, canonical::network);
+    Result<Json> list = canonical::list_of_words(typed, spell);
     if (!list || !list->is_array() || list->size() <= networks_max) return list;
     return too_many_entries(*list, networks_max);
 }
@@ -377,7 +397,11 @@ void write_value(JsonWriter& json, const Duration& duration) {
 }
 
 void write_value(JsonWriter& json, const Network& network) {
-    json.value(network.text());
+    json.value(client_text(network));
+}
+
+void write_value(JsonWriter& json, const ShareLink& link) {
+    json.value(share_link_text(link));
 }
 
 void write_value(JsonWriter& json, const Origin& origin) {
@@ -804,8 +828,17 @@ constexpr Codec<bool> flag = {read_bool,
                               [](JsonWriter& json, const bool& value) { json.value(value); },
                               canonical::flag, [] { return takes::flag; }, "true"};
 constexpr Codec<std::vector<Network>> networks = {
-    read_networks, write_list, spell_networks,
+    read_networks<parse_network>, write_list, spell_networks<canonical::network>,
     [] { return takes::filled_list(takes::network, networks_max); }, R"(["10.0.0.0/8"])"};
+constexpr Codec<std::vector<Network>> clients = {read_networks<parse_client>, write_list,
+                                                 spell_networks<spell_client>, networks.type,
+                                                 networks.example};
+constexpr Codec<std::vector<ShareLink>> share_links = {
+    read_share_links, write_list,
+    [](const Json& typed) { return canonical::list(typed, canonical::text); },
+    [] { return takes::list(takes::text_of(R"(`"name:hash"`)"), share_links_max); },
+    R"(["gran:0123456789abcdef0123456789abcdef"])"};
+constexpr Codec<Bots> bots = word_codec<Bots, bots_words>(R"("block")");
 constexpr Codec<std::vector<Credential>> credentials = {
     read_credentials, write_list, spell_credentials,
     [] { return takes::filled_list(takes::text_of(R"(`"user:hash"`)"), credentials_max); },
@@ -874,6 +907,10 @@ constexpr Codec<std::string> certificates = {
 
 std::string_view name_of(Balance balance) {
     return balances.at(static_cast<std::size_t>(balance));
+}
+
+std::string client_text(const Network& network) {
+    return network == lan_network ? std::string(lan_word) : network.text();
 }
 
 Result<std::string> parse_path(std::string_view text) {

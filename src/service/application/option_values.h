@@ -67,7 +67,10 @@ extern const Codec<Duration> connect_time;  ///< At most a minute.
 extern const Codec<Duration> silence;       ///< At most a day.
 extern const Codec<bool> flag;
 extern const Codec<std::vector<Network>> networks;
+extern const Codec<std::vector<Network>> clients;  ///< Networks, and the word `lan`.
 extern const Codec<std::vector<Credential>> credentials;
+extern const Codec<std::vector<ShareLink>> share_links;
+extern const Codec<Bots> bots;
 extern const Codec<Www> www;
 extern const Codec<std::vector<Redirect>> redirects;
 extern const Codec<std::vector<Header>> request_headers;
@@ -89,6 +92,8 @@ extern const Codec<std::string> certificates;  ///< In base64, as DER, with spac
 }  // namespace codec
 
 [[nodiscard]] std::string_view name_of(Balance balance);
+/// Returns an entry of `allow` or `deny` as users type it.
+[[nodiscard]] std::string client_text(const Network& network);
 
 // The texts within an application's options. Their grammars exclude all characters that could end a
 // word, a string or a line in a proxy's configuration, or start a variable.

@@ -87,6 +87,21 @@ inline constexpr std::string_view auth_check_off = "off";
 /// Whether a client must pass `allow` and the login, or one of them.
 enum class Satisfy : std::uint8_t { All, Any };
 
+/// A link that lets one person in. share_links.h describes its key.
+struct ShareLink {
+    std::string name;
+    std::string hash;
+    std::int64_t expires = 0;  ///< In Unix seconds. Zero means never.
+    friend auto operator<=>(const ShareLink&, const ShareLink&) = default;
+};
+
+/// `Challenge` includes `Block`.
+enum class Bots : std::uint8_t { Allow, Block, Challenge };
+
+/// Stands for the word `lan` in `allow`. No client has this address, which RFC 6666 reserves for
+/// discarded traffic. The balancer replaces it when it renders a table (service/table/lan.h).
+inline constexpr Network lan_network{{{1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xa9}}, 128};
+
 /// An empty list or optional is unset. Lists are sorted and unique unless noted.
 struct Options {
     std::optional<Balance> balance{};
@@ -157,6 +172,13 @@ struct Options {
     /// Not an option. A backend announces its TLS target here as NAME:PORT. In a route, this is the
     /// TLS server name, if it differs from the Host header (service/upstreams/trusted_targets.h).
     std::string tls_name{};
+    /// A link passes `allow` and authentication. If the site has neither, only links pass, so an
+    /// empty list rejects every client.
+    std::optional<std::vector<ShareLink>> share{};
+    std::optional<Bots> bots{};
+    /// Not an option. A backend sets it in its announcement if `set` has given the site a guard
+    /// that version 0.5.0 cannot read. That version then closes the site.
+    bool has_newer_guard = false;
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -249,6 +271,8 @@ inline constexpr std::string_view cache = "cache";
 inline constexpr std::string_view cache_lifetime = "cache-lifetime";
 inline constexpr std::string_view auth_check = "auth-check";
 inline constexpr std::string_view shared_data = "shared-data";
+inline constexpr std::string_view share = "share";
+inline constexpr std::string_view bots = "bots";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

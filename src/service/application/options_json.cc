@@ -61,9 +61,10 @@ constexpr std::uint64_t guarded_path_level = 4;
 /// the mark of a guard is in that list.
 LevelMark mark_of(const Options& options) {
     std::uint64_t level = options.has_guarded_path ? guarded_path_level : 1;
+    if (options.has_newer_guard) return {option_key::deny, balancer_level};
     for_each_option([&](const auto& row) {
-        if (row.is_essential && row.since.level > level && has_effect(row, options))
-            level = row.since.level;
+        if (row.is_essential && row.level(options) > level && has_effect(row, options))
+            level = row.level(options);
     });
     if (level == 1) return {};
     return {guard_level(options) > 1 ? option_key::deny : option_key::redirects, level};
@@ -150,6 +151,9 @@ void hide(std::string& text) {
 }
 void hide(std::vector<Credential>& credentials) {
     for (Credential& each : credentials) hide(each.hash);
+}
+void hide(std::optional<std::vector<ShareLink>>& links) {
+    for (ShareLink& each : links.value()) hide(each.hash);
 }
 void hide(std::vector<Header>& headers) {
     for (Header& each : headers) {
@@ -243,10 +247,12 @@ std::string render_announced_options(const Options& options) {
 std::vector<std::string_view> refused_at_level(std::uint64_t level, const Options& options) {
     auto keys = keys_where([&](const auto& row) {
         // Of the options of level 1, only guards hide an application from the original.
-        const bool is_unknown = row.since.level > level && (row.is_guard || row.since.level > 1);
+        const std::uint64_t needed = row.level(options);
+        const bool is_unknown = needed > level && (row.is_guard || needed > 1);
         return row.is_essential && is_unknown && has_effect(row, options);
     });
     if (options.has_guarded_path && level < guarded_path_level) keys.emplace_back("path-options");
+    if (options.has_newer_guard && keys.empty()) keys.push_back(option_key::deny);
     return keys;
 }
 
@@ -284,7 +290,10 @@ Result<OptionsOverride> parse_override(const Json& object) {
 
 Options apply(const OptionsOverride& wanted, Options announced) {
     // Else a backend could let clients past the operator's rule by one of its own.
-    if (!wanted.said.allow.empty() || has_login(wanted.said)) announced.satisfy.reset();
+    if (has_allow_or_login(wanted.said)) {
+        announced.satisfy.reset();
+        announced.share.reset();
+    }
     for_each_option([&](const auto& row) {
         const auto& said = wanted.said.*row.member;
         // For a key that is to be removed, `said` is empty.

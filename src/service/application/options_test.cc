@@ -74,13 +74,15 @@ std::string weights(const Hearing& hearing) {
 }
 
 TEST(Options, are_written_as_they_are_read) {
-    const std::string with_paths = std::string(everything) +
-                                   R"(,"folder":"/srv/www","application-socket":"/run/a")"
-                                   R"(,"plain-http":true,"cors-origins":["https://b.example"])"
-                                   R"(,"spa":true,"standby":true,"concurrency-limit":20)"
-                                   R"(,"backend-keepalive":false,"underscore-headers":true)"
-                                   R"(,"cache":true,"cache-lifetime":"10s")"
-                                   R"(,"auth-check":"/admin","shared-data":true)";
+    const std::string with_paths =
+        std::string(everything) +
+        R"(,"folder":"/srv/www","application-socket":"/run/a")"
+        R"(,"plain-http":true,"cors-origins":["https://b.example"])"
+        R"(,"spa":true,"standby":true,"concurrency-limit":20)"
+        R"(,"backend-keepalive":false,"underscore-headers":true)"
+        R"(,"cache":true,"cache-lifetime":"10s")"
+        R"(,"auth-check":"/admin","shared-data":true)"
+        R"(,"share":["gran:0123456789abcdef0123456789abcdef:1800000000"],"bots":"block")";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

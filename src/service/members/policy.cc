@@ -9,6 +9,7 @@
 #include "service/application/local.h"
 #include "service/application/options_json.h"
 #include "service/members/address_claims.h"
+#include "service/table/lan.h"
 #include "service/table/places.h"
 
 namespace scrimp::service {
@@ -147,6 +148,10 @@ void apply_guard(const Options& rule, Application& application) {
 
 std::optional<std::string> hidden_visitor_refusal(const std::vector<Endpoint>& engine_addresses,
                                                   const Options& options) {
+    if (!engine_addresses.empty() && allows_lan(options)) {
+        return "allow: `lan` would be the container's own network, from which any visitor can "
+               "appear; list the networks instead, or run the balancer with `network_mode: host`";
+    }
     std::string allowed;
     for (const Endpoint& address : engine_addresses) {
         const auto contains = [&](const Network& each) { return each.contains(address); };

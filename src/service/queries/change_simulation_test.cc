@@ -17,7 +17,9 @@ using namespace std::chrono_literals;
 
 class ChangeSimulation {
   public:
-    explicit ChangeSimulation(std::uint64_t seed) : cluster_(seed) {
+    /// With `has_links`, the users have links instead of passwords.
+    explicit ChangeSimulation(std::uint64_t seed, bool has_links = false)
+        : cluster_(seed), has_links_(has_links) {
         for (Host& host : cluster_.hosts) replace(host);
     }
 
@@ -59,7 +61,8 @@ class ChangeSimulation {
         bool is_entirely_new;
     };
 
-    static FileOption place_of(Setting setting) {
+    [[nodiscard]] FileOption place_of(Setting setting) const {
+        if (setting == Setting::Users && has_links_) return {{{443, "shop.example"}, "share"}};
         if (setting == Setting::AdminNetworks)
             return {{{443, "shop.example", "/admin"}, "allow"}, true};
         return {{{443, "shop.example"}, setting == Setting::Users ? "basic-auth" : "body-limit"}};
@@ -74,8 +77,13 @@ class ChangeSimulation {
         Options site;
         if (host.name == "b3") site.standby = true;
         for (const int user : file[Setting::Users]) {
-            site.basic_auth.push_back(
-                {std::to_string(100 + user), "$1$salt$abcdefghijklmnopqrstuv"});
+            const std::string name = std::to_string(100 + user);
+            if (!has_links_) {
+                site.basic_auth.push_back({name, "$1$salt$abcdefghijklmnopqrstuv"});
+                continue;
+            }
+            if (!site.share) site.share.emplace();
+            site.share->push_back({name, name + std::string(29, '0')});
         }
         for (const int size : file[Setting::BodyLimit]) site.body_limit_bytes = size;
         Options admin{.paths = {"/admin"}};
@@ -169,6 +177,9 @@ class ChangeSimulation {
             if (options.body_limit_bytes) value.insert(static_cast<int>(*options.body_limit_bytes));
         } else if (refuses_everybody(options)) {
             value.insert(nobody);
+        } else if (setting == Setting::Users && options.share) {
+            for (const ShareLink& each : *options.share) value.insert(std::stoi(each.name) - 100);
+            if (value.empty()) value.insert(nobody);
         } else if (setting == Setting::Users) {
             for (const Credential& each : options.basic_auth)
                 value.insert(std::stoi(each.user) - 100);
@@ -200,7 +211,9 @@ class ChangeSimulation {
         ++checks;
         concurrent_checks += commands.size() > 1 ? 1U : 0U;
         if (value->contains(nobody)) {
+            // Until a new list of links is fetched, only those that all files have are valid.
             const bool may_lock = latest(balancer, Setting::Users).size() > 1 ||
+                                  (has_links_ && has_unknown(balancer, Setting::Users, {})) ||
                                   (url != std::string_view("/x") &&
                                    (latest(balancer, Setting::AdminNetworks).size() != 1 ||
                                     has_unknown(balancer, Setting::AdminNetworks, {})));
@@ -237,7 +250,9 @@ class ChangeSimulation {
         const std::tuple state(balancer.process, table.revision, balancer.known.size());
         if (std::exchange(checked_[balancer.name], state) == state) return;
         for (const Setting setting : settings) {
-            check_setting(balancer, setting, "/admin/x");
+            // Links do not pass the path's own guard.
+            if (setting != Setting::Users || !has_links_)
+                check_setting(balancer, setting, "/admin/x");
             if (setting != Setting::AdminNetworks) check_setting(balancer, setting, "/x");
         }
     }
@@ -271,6 +286,7 @@ class ChangeSimulation {
     }
 
     ChangeCluster cluster_;
+    bool has_links_;
     std::vector<Command> commands_;
     std::map<std::string, std::map<Setting, Value>> files_;
     std::map<std::string,
@@ -295,6 +311,15 @@ TEST(SimulatedChanges, never_bring_back_an_older_value_and_converge) {
     EXPECT_GT(checks, 2 * concurrent);
     RecordProperty("checks", std::to_string(checks));
     RecordProperty("concurrent", std::to_string(concurrent));
+}
+
+TEST(SimulatedChanges, never_bring_back_an_ended_link) {
+    for (const std::uint64_t seed : model::seeds(4)) {
+        ChangeSimulation simulation(seed, /*has_links=*/true);
+        simulation.run();
+        ASSERT_FALSE(HasFailure()) << "seed " << seed;
+        EXPECT_GT(simulation.checks, 0U);
+    }
 }
 
 TEST(SimulatedChanges, handle_the_rare_sequences_of_longer_runs) {

@@ -17,10 +17,12 @@ constexpr std::int64_t permit_check_seconds = 60;
 constexpr std::int64_t vacancy_check_seconds_min = 60;
 constexpr std::int64_t vacancy_check_seconds_max = 3600;
 
-/// Returns true if a remembered path has a password that the site around it has revoked since.
+/// Returns true if a remembered path has a password or a link that the site around it has revoked
+/// since.
 bool has_revoked_user(const RuleRecord& rule, const SiteMemory& sites) {
     SiteOption option{SiteKey::first_of(rule.application), rule.key};
-    if (rule.is_announced || rule.key != option_key::basic_auth) return false;
+    if (rule.is_announced || (rule.key != option_key::basic_auth && rule.key != option_key::share))
+        return false;
     while (!option.site.path.empty() && sites.find(option) == nullptr)
         option.site.path.resize(option.site.path.rfind('/'));
     const OptionInForce* const found = sites.find(option);

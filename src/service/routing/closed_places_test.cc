@@ -102,6 +102,33 @@ bool has_strange_rule(const model::Cluster& cluster, std::size_t site) {
            });
 }
 
+/// The seeds from this one on have links.
+constexpr std::uint64_t first_link_seed = 1'000'000;
+
+/// A link is an exception to other guards, so a remembered list does not combine with them as
+/// due_clients() assumes. These bounds hold all the same: every living host admits each client, and
+/// a client with nothing to show passes only if the model lets it.
+std::string link_disagreement(const model::Cluster& cluster, std::size_t site,
+                              const std::vector<std::string>& due, const Options& served) {
+    const std::string stranger = "203.0.113.1";
+    if (model::admits(served, stranger) != (std::ranges::count(due, stranger) > 0))
+        return "wrong for a stranger";
+    for (const model::Words& each : cluster.words_of(site)) {
+        Options guard = cluster.all_sites()[site].guard_of(each);
+        // Beside another host's guard, this host's links are one more way in.
+        if (needs_link(guard)) {
+            for (const auto key :
+                 {option_key::allow, option_key::basic_auth, option_key::forward_auth})
+                copy_option(key, served, guard);
+        }
+        for (const std::string& client : model::some_clients) {
+            if (model::admits(served, client) && !model::admits(guard, client))
+                return "admits " + client;
+        }
+    }
+    return "";
+}
+
 /// Returns an empty text if all balancers respond as the model expects.
 std::string disagreement_at(const model::Cluster& cluster, const std::string& host,
                             const std::string& path) {
@@ -111,6 +138,11 @@ std::string disagreement_at(const model::Cluster& cluster, const std::string& ho
     const std::string last = answer_of(*cluster.registries().back(), host, path);
     if (first != last) return fmt::format("{}{}: '{}' and '{}'", host, path, first, last);
     if (first == "503" && (!clients || has_strange_rule(cluster, *site))) return "";
+    const Application* const served = answering(cluster.registries().front()->table(), host, path);
+    if (cluster.has_links() && clients && served != nullptr) {
+        const std::string found = link_disagreement(cluster, *site, *clients, *served->options);
+        return found.empty() ? "" : fmt::format("{}{}: '{}' {}", host, path, first, found);
+    }
     const std::string due =
         clients ? answer_text(&cluster.all_sites()[*site].application, *clients) : "503";
     return first == due ? "" : fmt::format("{}{}: '{}' instead of '{}'", host, path, first, due);
@@ -126,9 +158,9 @@ std::string disagreement(const model::Cluster& cluster) {
     return "";
 }
 
-/// Even seeds have only files, without passwords.
+/// Even seeds without links have only files, without passwords.
 model::Cluster cluster_of(std::uint64_t seed) {
-    return model::Cluster(seed, seed % 2 == 1);
+    return model::Cluster(seed, seed % 2 == 1 || seed >= first_link_seed, seed >= first_link_seed);
 }
 
 std::string disagreement_after(std::uint64_t seed, const std::vector<model::Step>& steps) {
@@ -173,6 +205,9 @@ TEST_P(ClosedPlacesOfAnyCluster, follow_the_latest_change_on_every_balancer) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, ClosedPlacesOfAnyCluster, testing::ValuesIn(model::seeds(60)));
+INSTANTIATE_TEST_SUITE_P(LinkSeeds, ClosedPlacesOfAnyCluster,
+                         testing::Range(first_link_seed,
+                                        first_link_seed + model::seeds(20).size()));
 INSTANTIATE_TEST_SUITE_P(
     RareSeeds, ClosedPlacesOfAnyCluster,
     testing::ValuesIn(std::initializer_list<std::uint64_t>{

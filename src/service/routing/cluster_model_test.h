@@ -56,8 +56,17 @@ inline std::vector<Credential> users(const std::vector<std::string>& names) {
     return list;
 }
 
-/// The guards with passwords are last. Their lists share a user, so that no vote decides.
+inline std::vector<ShareLink> links(const std::vector<std::string>& names) {
+    std::vector<ShareLink> list;
+    list.reserve(names.size());
+    for (const std::string& name : names) list.push_back({name, std::string(32, name.front())});
+    return list;
+}
+
+/// The guards with passwords, and then those with links, are last. The lists of passwords share a
+/// user, so that no vote decides.
 inline constexpr std::size_t password_guards = 4;
+inline constexpr std::size_t link_guards = 6;
 inline const std::vector<Options> some_guards = {
     {},
     {},
@@ -72,11 +81,18 @@ inline const std::vector<Options> some_guards = {
     {.basic_auth = users({"ann", "bob"})},
     {.basic_auth = users({"ann", "cy"})},
     {.allow = networks({"10.0.0.0/8"}), .basic_auth = users({"ann", "bob"})},
+    {.share = links({})},
+    {.share = links({"dee"})},
+    {.share = links({"dee", "eve"})},
+    {.deny = networks({"10.1.1.0/24"}), .share = links({"dee", "fay"})},
+    {.allow = networks({"10.0.0.0/8"}), .share = links({"dee", "eve"})},
+    {.basic_auth = users({"ann"}), .share = links({"dee"})},
 };
 
-/// The keys of the guards. `set` changes the first two.
-inline constexpr std::array guard_keys{option_key::allow, option_key::basic_auth, option_key::deny,
-                                       option_key::forward_auth, option_key::client_ca};
+/// The keys of the guards. `set` changes the first two and the last.
+inline constexpr std::array guard_keys{option_key::allow,     option_key::basic_auth,
+                                       option_key::deny,      option_key::forward_auth,
+                                       option_key::client_ca, option_key::share};
 
 /// An address, and what the client has.
 inline const std::vector<std::string> some_clients = {"10.0.0.1",
@@ -92,7 +108,11 @@ inline const std::vector<std::string> some_clients = {"10.0.0.1",
                                                       "10.0.0.1+ann",
                                                       "10.0.0.1+bob",
                                                       "203.0.113.1+cy",
-                                                      "10.1.0.1+ann+session+certificate"};
+                                                      "10.1.0.1+ann+session+certificate",
+                                                      "203.0.113.1+dee",
+                                                      "203.0.113.1+eve",
+                                                      "10.1.1.1+dee",
+                                                      "10.0.0.1+fay"};
 
 inline bool admits(const Options& guard, const std::string& client) {
     const Endpoint address = *parse_ip(client.substr(0, client.find('+')), 0);
@@ -100,10 +120,16 @@ inline bool admits(const Options& guard, const std::string& client) {
     const auto is_user = [&](const Credential& each) {
         return client.find("+" + each.user) != std::string::npos;
     };
-    return std::ranges::none_of(guard.deny, has) &&
-           (guard.basic_auth.empty() || std::ranges::any_of(guard.basic_auth, is_user)) &&
-           (guard.allow.empty() || std::ranges::any_of(guard.allow, has)) &&
-           (!guard.forward_auth || client.find("+session") != std::string::npos) &&
+    const auto is_holder = [&](const ShareLink& each) { return client.ends_with("+" + each.name); };
+    const bool has_link = guard.share && std::ranges::any_of(*guard.share, is_holder);
+    const bool needs_link =
+        guard.share && guard.basic_auth.empty() && guard.allow.empty() && !guard.forward_auth;
+    const bool passes_without_link =
+        !needs_link &&
+        (guard.basic_auth.empty() || std::ranges::any_of(guard.basic_auth, is_user)) &&
+        (guard.allow.empty() || std::ranges::any_of(guard.allow, has)) &&
+        (!guard.forward_auth || client.find("+session") != std::string::npos);
+    return std::ranges::none_of(guard.deny, has) && (has_link || passes_without_link) &&
            (guard.client_ca.empty() || client.ends_with("+certificate"));
 }
 
@@ -164,8 +190,11 @@ inline Options rule_of(const Options& options, std::size_t key) {
 class Cluster {
   public:
     /// Without `has_commands`, there are neither passwords nor `set`.
-    explicit Cluster(std::uint64_t seed, bool has_commands = true)
-        : random_(seed), has_commands_(has_commands) {
+    explicit Cluster(std::uint64_t seed, bool has_commands = true, bool has_links = false)
+        : random_(seed),
+          has_commands_(has_commands),
+          guards_(some_guards.size() - (has_links ? 0 : link_guards) -
+                  (has_commands ? 0 : password_guards)) {
         std::set<std::pair<std::size_t, std::size_t>> taken;
         while (sites_.size() < sites) {
             const auto place =
@@ -195,9 +224,10 @@ class Cluster {
     [[nodiscard]] Step random_step() {
         using enum Step::Kind;
         if (has_commands_ && random_.chance(0.15)) {
-            const std::size_t key = random_.below(std::size_t{2});
+            std::size_t key = random_.below(std::size_t{2});
+            if (has_links() && random_.chance(0.5)) key = guard_keys.size() - 1;
             const std::size_t site = random_.below(sites);
-            return {Set, key, {{site, {random_.below(some_guards.size())}}}};
+            return {Set, key, {{site, {random_.below(guards_)}}}};
         }
         const std::size_t at = random_.below(hosts);
         const std::size_t balancer = random_.below(std::size_t{2});
@@ -264,6 +294,7 @@ class Cluster {
         }
         return running;
     }
+    [[nodiscard]] bool has_links() const { return guards_ == some_guards.size(); }
     [[nodiscard]] const std::vector<Site>& all_sites() const { return sites_; }
     /// What the living hosts announce of the site.
     [[nodiscard]] std::vector<Words> words_of(std::size_t site) const {
@@ -400,14 +431,13 @@ class Cluster {
     }
 
     [[nodiscard]] std::map<std::size_t, Words> random_words(std::map<std::size_t, Words> said) {
-        const std::size_t guards = some_guards.size() - (has_commands_ ? 0 : password_guards);
         const bool anew = random_.chance(0.5);
         if (anew) said.clear();
         for (std::size_t site = 0; site < sites; ++site) {
             if (anew && random_.chance(0.4)) said[site] = {};
             if (!said.contains(site)) continue;
             said[site].is_out = random_.chance(0.2);
-            if (random_.chance(0.3)) said[site].guard = random_.below(guards);
+            if (random_.chance(0.3)) said[site].guard = random_.below(guards_);
         }
         return said;
     }
@@ -555,6 +585,7 @@ class Cluster {
 
     Random random_;
     bool has_commands_;
+    std::size_t guards_;  ///< How many of `some_guards` are used.
     std::int64_t commands_ = 0;
     std::vector<Site> sites_;
     std::array<Host, hosts> hosts_{};

@@ -27,6 +27,8 @@ struct RoutingSettings {
     /// member's sites are not routed before its changes have arrived.
     bool fetches_changes = false;
     bool verifies_targets = false;  ///< The program runs the checks of TrustedTargets.
+    Shared<std::vector<Network>> bans{};
+    std::vector<Network> local_networks{};  ///< See service/table/lan.h.
     friend bool operator==(const RoutingSettings&, const RoutingSettings&) = default;
 };
 

@@ -5,6 +5,7 @@
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
+#include "service/application/share_links.h"
 #include "service/table/places.h"
 
 namespace scrimp::service {
@@ -40,10 +41,12 @@ std::vector<std::string> dissenters(std::span<const UpstreamStatus> statuses,
     return machines;
 }
 
-void add_overruled(const SitePlan& site, const UpstreamStatus& own,
+void add_overruled(const SitePlan& site, const UpstreamStatus& own, std::int64_t planned_at,
                    std::vector<OverruledOption>& found) {
     const Application& routed = *own.routed;
     std::vector<std::string_view> keys = differing_keys(*own.application, routed);
+    if (without_expired_links(own.application->options, planned_at)->share == routed.options->share)
+        std::erase(keys, option_key::share);
     // Allow lists that have nothing in common become a ban of every address.
     const bool is_closed = site.guard_reason == GuardReason::NoCommonClient &&
                            !dissenters(site.upstreams, own, option_key::allow).empty();
@@ -82,7 +85,7 @@ std::vector<OverruledOption> overruled_options(const RoutingPlan& plan, const st
         for (const UpstreamStatus& own : site.upstreams) {
             if (own.member_name == shown_name && own.routed != nullptr &&
                 serving_path_length(*own.application, routed))
-                add_overruled(site, own, found);
+                add_overruled(site, own, plan.unix_seconds, found);
         }
     }
     return found;

@@ -6,7 +6,9 @@
 
 #include "service/routing/draft_table.h"
 #include "service/routing/guard_review.h"
+#include "service/routing/site_links.h"
 #include "service/routing/site_plans.h"
+#include "service/table/lan.h"
 #include "service/table/places.h"
 
 namespace scrimp::service {
@@ -103,7 +105,8 @@ std::shared_ptr<const RoutingTable> with_revision(
     RoutingTable table, const std::shared_ptr<const RoutingTable>& previous) {
     if (table.has_closed_guards == previous->has_closed_guards &&
         table.routes == previous->routes && table.closed == previous->closed &&
-        table.offline == previous->offline)
+        table.offline == previous->offline && table.bans == previous->bans &&
+        table.local_networks == previous->local_networks)
         return previous;
     table.revision = previous->revision + 1;
     return std::make_shared<const RoutingTable>(std::move(table));
@@ -123,6 +126,7 @@ RoutingPlan plan_routes(const RoutingFacts& facts,
     RoutingTable table = draft_table(planning, claims, allotment);
     verify_targets(planning, claims, table);
     review_guards(planning, claims, table);
+    prepare_links(planning, claims, table);
     drop_taken_places(planning, table);
 
     const std::set<SiteKey> with_announced_rule = list_rules(planning, table);
@@ -133,6 +137,8 @@ RoutingPlan plan_routes(const RoutingFacts& facts,
     };
     plan_caches(planning, claims, table, is_guarded);
     table.has_closed_guards = std::ranges::any_of(table.closed, is_guarded);
+    table.bans = facts.settings.bans;
+    if (uses_lan(table)) table.local_networks = facts.settings.local_networks;
 
     RoutingPlan& plan = planning.plan;
     plan.table = with_revision(std::move(table), previous);

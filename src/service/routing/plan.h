@@ -57,6 +57,7 @@ struct RoutingPlan {
     std::map<std::string, SiteKey> missing_logins{};
     std::vector<std::string> unused_rules{};  ///< The balancer's own rules that match no site.
     Instant valid_until = never;              ///< The same facts may give another plan then.
+    std::int64_t unix_seconds = 0;  ///< The routes lack the links that had expired at this time.
     std::unique_ptr<LedgerEdits> edits{};
     std::vector<std::shared_ptr<const void>> announcements{};  ///< `upstreams` refers to them.
 

@@ -6,6 +6,7 @@
 
 #include "service/application/access_control.h"
 #include "service/table/login_services.h"
+#include "service/table/places.h"
 
 namespace scrimp::service {
 
@@ -57,6 +58,10 @@ GuardDecision decide_guards(const GuardFacts& facts, const RoutingPolicy& policy
             if (!each->is_gone) continue;
             const Options& guard = *each->application->options;
             edit(Remembered, [&](Options& options) {
+                // The links may be inherited, and must not pass a path's own guard.
+                const bool guards_path = paths_of(*each->application).front() != "/" &&
+                                         has_allow_or_login(guard) && !guard.share;
+                if (guards_path && !missing_guards(options, guard).empty()) options.share.reset();
                 add_missing_rules(options, guard);
                 if (each->is_shadowed || !has_bans) add_bans(options, guard);
             });

@@ -418,7 +418,7 @@ void ChangeRecorder::offer(Load& load, OptionChange change, const ValueDigests* 
         change.is_all_new = latest == Options() || are_disjoint(latest, change.value());
     } else if (before != nullptr) {
         const bool has_only_new_users =
-            change.key == option_key::basic_auth &&
+            (change.key == option_key::basic_auth || has_links(change.value())) &&
             std::ranges::find_first_of(before->entries, value.entries) == before->entries.end();
         change.is_all_new = has_only_new_users || *before == digests_of({});
     }

@@ -112,7 +112,10 @@ void change_inner_path(const std::string& name, const TargetPath& parent, Target
             copy_option(key, change->second->change.applied_to(own), own);
         copy_option(key, has_same_option(key, own, {}) ? parent.options : own, result);
     }
-    if (!own.satisfy && (!own.allow.empty() || has_login(own))) {
+    // The announcement lacks the site's links if the path's own guard equals the site's.
+    const bool has_no_links = around.share && !announced.share && has_allow_or_login(result);
+    if (!own.share && (has_allow_or_login(own) || has_no_links)) result.share.reset();
+    if (!own.satisfy && has_allow_or_login(own)) {
         const auto is_as_announced = [&](std::string_view key) {
             return has_same_option(key, own, announced);
         };
@@ -199,6 +202,24 @@ void add_rejoined(const std::map<Application, TargetPaths>& targets,
     for (const auto& [key, paths] : joined) applications.push_back(with_paths(key.second, paths));
 }
 
+bool has_unreadable_guard(const Options& options) {
+    return guard_level(options) > balancer_level_min;
+}
+
+/// Marks the applications from which version 0.5.0 would serve `site`.
+void mark_nearest(std::vector<Application>& announced, const Application& site) {
+    const auto length_of = [&site](const Application& each) {
+        const bool has_host = port_key(each) == port_key(site) &&
+                              std::ranges::count(each.domains, site.domains.front()) > 0;
+        return has_host ? serving_path_length(each, site) : std::nullopt;
+    };
+    const auto longest = length_of(*std::ranges::max_element(announced, {}, length_of));
+    for (Application& each : announced) {
+        if (!longest || length_of(each) != longest || has_unreadable_guard(*each.options)) continue;
+        each.options = each.options.edited([](Options& it) { it.has_newer_guard = true; });
+    }
+}
+
 }  // namespace
 
 bool falls_short(std::string_view key, const Options& served, const Options& wanted,
@@ -248,6 +269,17 @@ std::optional<ChangedApplications> apply_changes(std::span<const Application> an
     sort_and_deduplicate(result.applications);
     sort_and_deduplicate(result.superseded);
     return result;
+}
+
+void mark_newer_guards(std::vector<Application>& announced, const SiteMemory& sites) {
+    const auto sets_newer = [&](const OptionInForce* each) {
+        return has_unreadable_guard(each->change.value());
+    };
+    if (std::ranges::none_of(sites.in_force(), sets_newer)) return;
+    for (const Application& changed : effective_applications(announced, sites)) {
+        if (!has_unreadable_guard(*changed.options)) continue;
+        for (const Application& site : split_by_site(changed)) mark_nearest(announced, site);
+    }
 }
 
 std::vector<Application> effective_applications(std::vector<Application> configured,

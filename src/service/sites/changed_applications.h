@@ -44,6 +44,10 @@ struct ChangedApplications {
 [[nodiscard]] std::vector<Application> effective_applications(std::vector<Application> configured,
                                                               const SiteMemory& sites);
 
+/// Sets Options::has_newer_guard where only a change gives a site a guard that version 0.5.0 cannot
+/// read, as it does for a container. `announced` must have their paths apart.
+void mark_newer_guards(std::vector<Application>& announced, const SiteMemory& sites);
+
 /// Returns the route or closed site to which the change applies, or null.
 [[nodiscard]] const RouteMatcher* receiver_of_change(const RouteIndex& index,
                                                      const OptionChange& change);

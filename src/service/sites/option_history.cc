@@ -24,6 +24,10 @@ std::string entry_digest(const Credential& user) {
     return short_digest(render_options({.basic_auth = {user}}));
 }
 
+std::string entry_digest(const ShareLink& link) {
+    return short_digest(link.hash);
+}
+
 std::string entry_digest(const Network& network) {
     return short_digest(network.text());
 }
@@ -62,6 +66,8 @@ std::string_view name_of(ChangeSource source) {
 ValueDigests digests_of(const Options& value) {
     ValueDigests digests{short_digest(render_options(value))};
     for (const Credential& each : value.basic_auth) digests.entries.insert(entry_digest(each));
+    for (const ShareLink& each : value.share.value_or(std::vector<ShareLink>()))
+        digests.entries.insert(entry_digest(each));
     for (const auto* const list : {&value.allow, &value.deny}) {
         for (const Network& each : *list) digests.entries.insert(entry_digest(each));
     }
@@ -76,6 +82,9 @@ bool are_disjoint(const Options& a, const Options& b) {
     if (!a.basic_auth.empty() && !b.basic_auth.empty()) {
         return std::ranges::find_first_of(a.basic_auth, b.basic_auth) == a.basic_auth.end();
     }
+    if (has_links(a) && has_links(b))
+        return std::ranges::find_first_of(a.share.value(), b.share.value()) ==
+               a.share.value().end();
     if (a.allow.empty() || b.allow.empty()) return false;
     Options merged = a;
     merge_guards(merged, std::vector{&a, &b});
@@ -85,7 +94,8 @@ bool are_disjoint(const Options& a, const Options& b) {
 std::set<std::string> locked_out(std::string_view key, const ValueDigests& before,
                                  const ValueDigests& after) {
     std::set<std::string> entries;
-    if (after.entries.empty()) return entries;
+    // Without `share`, a link no longer passes the site's other guards.
+    if (after.entries.empty() && key != option_key::share) return entries;
     const bool is_ban = key == option_key::deny;
     std::ranges::set_difference((is_ban ? after : before).entries,
                                 (is_ban ? before : after).entries,
@@ -154,6 +164,13 @@ Options OptionHistory::in_force(std::string_view key, const Options& latest,
     if (replacer > ChangeSource::File) return latest;
     if (!is_access_key(key)) return replacer || announced == Options() ? latest : announced;
     // An edit relaxes a guard only when no other file has the stricter value.
+    if (announced.share && !latest.share) {
+        Options remaining = announced;
+        std::erase_if(remaining.share.value(), [this](const ShareLink& each) {
+            return source_in(revoked, entry_digest(each)).has_value();
+        });
+        return remaining;
+    }
     if (!allows_more(announced, latest)) return announced;
     if (!allows_more(latest, announced)) return latest;
     const bool is_old = replacer || revokes_any(digests_of(announced));
@@ -178,6 +195,7 @@ std::optional<Options> OptionHistory::accepted(std::string_view key, const Optio
         };
         std::erase_if(remaining.basic_auth, is_revoked);
         std::erase_if(remaining.allow, is_revoked);
+        if (remaining.share) std::erase_if(*remaining.share, is_revoked);
         if (remaining != Options() && !allows_more(offered, latest)) return remaining;
     }
     if (is_access_key(key) ? !allows_more(offered, latest) : is_unset) return offered;
@@ -197,6 +215,7 @@ std::optional<Options> OptionHistory::accepted(std::string_view key, const Optio
     };
     std::erase_if(offered.basic_auth, stays_revoked);
     std::erase_if(offered.allow, stays_revoked);
+    if (offered.share) std::erase_if(*offered.share, stays_revoked);
     std::ranges::copy_if(latest.deny, std::back_inserter(offered.deny), stays_revoked);
     sort_and_deduplicate(offered.deny);
     if (offered == Options() && !is_unset) return std::nullopt;

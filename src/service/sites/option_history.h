@@ -24,7 +24,7 @@ enum class ChangeSource : std::uint8_t { File, Serve, Set };
 
 struct ValueDigests {
     std::string value{};
-    std::set<std::string> entries{};  ///< The users of `basic-auth`, or the networks of a list.
+    std::set<std::string> entries{};  ///< The users, links or networks of a list.
     friend auto operator<=>(const ValueDigests&, const ValueDigests&) = default;
 };
 

@@ -31,7 +31,8 @@ bool allows_strangers(const Options& options) {
     const bool lists_everybody =
         std::ranges::any_of(options.allow, [](const Network& each) { return each.prefix == 0; });
     if (needs_either(options)) return lists_everybody;
-    return !has_login(options) && (options.allow.empty() || lists_everybody);
+    return !has_login(options) && !needs_link(options) &&
+           (options.allow.empty() || lists_everybody);
 }
 
 /// Returns the innermost page around `page` that has taken `file`, or else `owner`.

@@ -79,7 +79,7 @@ Result<LoginBackends> choose_login_backends(
 }
 
 bool has_requests_without_login(const Options& options) {
-    return !options.forward_auth->open_paths.empty() || needs_either(options);
+    return !options.forward_auth->open_paths.empty() || needs_either(options) || has_links(options);
 }
 
 LoginServices::LoginServices(std::span<const Route> routes) {

@@ -65,6 +65,8 @@ struct Route {
     /// The path has targets of its own, so those of the site around it receive no requests.
     bool has_own_targets = false;
     RouteCache cache{};
+    /// A site on one of its domains has `share`, so browsers also send their keys to this route.
+    bool receives_share_keys = false;
     friend auto operator<=>(const Route&, const Route&) = default;
 };
 
@@ -80,6 +82,9 @@ struct RoutingTable {
     bool has_closed_guards = false;
     /// The sites among `closed` whose cached copies are still served. They have no upstreams.
     std::vector<Route> offline{};
+    Shared<std::vector<Network>> bans{};  ///< Every site rejects these clients.
+    /// What `lan` in `allow` stands for (lan.h). It is empty if no route has that word.
+    std::vector<Network> local_networks{};
 };
 
 }  // namespace scrimp::service

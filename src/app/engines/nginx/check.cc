@@ -97,7 +97,8 @@ std::string explain_missing_module(std::string_view output,
     for (const auto& [directive, module] :
          {std::pair("ssl_preread", "stream_ssl_preread"),
           std::pair("set_real_ip_from", "http_realip"), std::pair("real_ip_header", "http_realip"),
-          std::pair("auth_request", "http_auth_request")}) {
+          std::pair("auth_request", "http_auth_request"),
+          std::pair("secure_link", "http_secure_link")}) {
         if (mentions(output, std::string("unknown directive \"") + directive + '"'))
             return lacks(module);
     }

@@ -1,0 +1,214 @@
+#include "app/api/ban_driver.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/balancer/balancer.h"
+#include "app/tunnel/tunnel_driver.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+#include "text/text_format.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* ban_change_topic = "ban";
+constexpr const char* ban_records_topic = "bans";
+/// A balancer responds to a change when its proxy has been reloaded.
+constexpr Duration ban_change_timeout = std::chrono::seconds{45};
+constexpr Duration ban_fetch_timeout = std::chrono::seconds{10};
+/// A peer responds only once it has heard that this node has joined.
+constexpr Duration ban_fetch_delay = std::chrono::seconds{1};
+constexpr Duration ban_fetch_interval = std::chrono::minutes{1};
+
+constexpr const char* no_ban_keeper =
+    "This node is not connected to a balancer that knows bans. Run `scrimplb status` to see why.";
+
+Json ban_response(bool is_done, const std::string& sentence) {
+    return {{"done", is_done}, {"detail", sentence}};
+}
+
+Result<std::string> ban_outcome(const std::string& balancer, const Json* body) {
+    if (body == nullptr) return fail(printable(balancer) + " does not respond");
+    const std::string detail = printable_message(string_at(*body, "detail"));
+    if (!flag_at(*body, "done")) return fail(printable(balancer) + ": " + detail);
+    return detail;
+}
+
+}  // namespace
+
+BanDriver::BanDriver(Parts parts)
+    : parts_(std::move(parts)),
+      timer_(parts_.router.loop(), [this](Instant now) { fetch_all(now); }) {
+    parts_.router.get_later("/v1/bans", std::bind_front(&BanDriver::handle_listing, this));
+    for (const bool lifts : {false, true}) {
+        parts_.router.post(lifts ? "/v1/unban" : "/v1/ban",
+                           [this, lifts](const admin::Request& request, const Reply& reply) {
+                               handle_command(request, reply, lifts);
+                           });
+    }
+    if (parts_.sources.balancer == nullptr) return;
+    parts_.sources.balancer->bans().set_members([this] { return member_networks(); });
+    parts_.calls.serve(ban_change_topic, std::bind_front(&BanDriver::handle_change_call, this));
+    parts_.calls.serve(ban_records_topic, [this](const auto&, const Json& body, const auto& reply) {
+        if (const auto known = read_struct<service::BanRecords>(body)) reply(records_after(*known));
+    });
+    fetch_soon();
+}
+
+void BanDriver::fetch_soon() {
+    if (parts_.sources.balancer != nullptr) timer_.arm(runtime::now() + ban_fetch_delay);
+}
+
+void BanDriver::fetch_all(Instant now) {
+    timer_.arm(now + (parts_.sources.session() == nullptr ? ban_fetch_delay : ban_fetch_interval));
+    for (const std::string& each : ban_keepers()) {
+        if (each != parts_.calls.self()) fetch_from(each);
+    }
+}
+
+void BanDriver::fetch_from(const std::string& balancer) {
+    const auto take = [this, balancer](const Json* body) {
+        const auto records = read_answer<service::BanRecords>(body);
+        if (!records) return fetch_soon();
+        if (!is_trusted(balancer)) return;
+        fetched_[balancer] = {records->run, records->revision};
+        parts_.sources.balancer->bans().merge(records->bans);
+    };
+    parts_.calls.call(balancer, ban_records_topic, struct_json(fetched_[balancer]), take,
+                      ban_fetch_timeout);
+}
+
+std::vector<std::string> BanDriver::ban_keepers() const {
+    return balancers_from_level(parts_.sources, parts_.balancers, parts_.calls.self(),
+                                service::bans_level);
+}
+
+/// A ban affects every site, so it takes a member that may serve every site.
+bool BanDriver::is_trusted(const std::string& member) const {
+    const service::Members& members = parts_.sources.balancer->registry().members();
+    const service::AnnouncedBackend* const known = members.find(member);
+    return member == parts_.calls.self() ||
+           (known != nullptr && members.admission_of(member, *known).allows_all());
+}
+
+std::vector<service::ProtectedNetwork> BanDriver::member_networks() const {
+    std::vector<service::ProtectedNetwork> networks;
+    if (parts_.sources.session() == nullptr) return networks;
+    for (const swim::Member& member : parts_.sources.session()->members()) {
+        const Endpoint& address = member.profile->endpoint;
+        const std::string role = "the address of the member " + printable(member.profile->name);
+        networks.push_back({service::network_of_one(address), role});
+        if (const TunnelDriver* const tunnel = parts_.sources.tunnel)
+            networks.push_back({service::network_of_one(tunnel->entrance_of(address)), role});
+    }
+    return networks;
+}
+
+std::string BanDriver::late_balancers_note() const {
+    const std::vector<std::string> keepers = ban_keepers();
+    std::string note;
+    for (const auto& [name, answers] : parts_.balancers.all()) {
+        if (std::ranges::count(keepers, name) == 0)
+            note +=
+                fmt::format(" {} applies this only after it has been upgraded.", printable(name));
+    }
+    for (const admin::OfflineRow& each : parts_.absent_balancers())
+        note +=
+            fmt::format(" {} is offline, and applies this when it is back.", printable(each.name));
+    return note;
+}
+
+void BanDriver::handle_listing(const admin::Request& request, const Reply& reply) {
+    const auto format = admin::format_of(request);
+    if (!format) return reply->send(admin::problem(400, format.error().message));
+    const std::vector<std::string> keepers = ban_keepers();
+    if (keepers.empty()) return reply->send(admin::problem(503, no_ban_keeper));
+    const auto respond = [reply, format = *format, name = keepers.front()](const Json* body) {
+        auto records = read_answer<service::BanRecords>(body);
+        if (!records)
+            return reply->send(admin::problem(503, printable(name) + " does not respond"));
+        std::vector<service::Ban>& bans = records->bans;
+        std::erase_if(bans,
+                      [now = runtime::unix_seconds()](const auto& it) { return !it.applies(now); });
+        std::ranges::sort(bans, {}, &service::Ban::network);
+        if (format == admin::Format::Json)
+            return reply->send({.body = json_text(struct_json(service::BanRecords{.bans = bans}))});
+        reply->send(
+            {.content_type = std::string(admin::text_type), .body = service::bans_text(bans)});
+    };
+    parts_.calls.call(keepers.front(), ban_records_topic, struct_json(service::BanRecords()),
+                      respond, ban_fetch_timeout);
+}
+
+void BanDriver::handle_command(const admin::Request& request, const Reply& reply, bool lifts) {
+    service::BanRequest change{.lifts = lifts, .at = runtime::unix_seconds()};
+    const Result<void> read = read_body(request.body, [&change](Fields& fields) {
+        change.networks = fields.texts("addresses").value_or(std::vector<std::string>());
+        if (change.networks.empty())
+            fields.refuse("addresses", "must list an IP address or network");
+        if (change.lifts) return;
+        const auto lifetime =
+            fields.duration("for", std::chrono::seconds{1}, service::ban_duration_max);
+        change.seconds = lifetime.value_or(Duration()) / std::chrono::seconds{1};
+    });
+    if (!read) return reply->send(admin::problem(400, read.error().message));
+    const std::vector<std::string> keepers = ban_keepers();
+    if (keepers.empty()) return AdminProgress(reply).finish(false, no_ban_keeper);
+    const Json body = struct_json(change);
+    const auto spread = [this, reply, keepers, body](const Json* first) {
+        const Result<std::string> outcome = ban_outcome(keepers.front(), first);
+        if (!outcome) return AdminProgress(reply).finish(false, outcome.error().message);
+        std::map<std::string, Json> others;
+        for (const std::string& name : std::span(keepers).subspan(1)) others[name] = body;
+        const auto failures = std::make_shared<std::string>();
+        const auto take = [failures](const std::string& name, const Json* response) {
+            if (const auto each = ban_outcome(name, response); !each)
+                *failures += fmt::format(" But {}.", each.error().message);
+        };
+        const auto finish = [this, reply, failures, sentence = *outcome] {
+            AdminProgress(reply).finish(failures->empty(),
+                                        sentence + "." + *failures + late_balancers_note());
+        };
+        parts_.calls.call_all(others, ban_change_topic, take, finish, ban_change_timeout);
+    };
+    parts_.calls.call(keepers.front(), ban_change_topic, body, spread, ban_change_timeout);
+}
+
+void BanDriver::handle_change_call(const std::string& from, const Json& body,
+                                   const runtime::PeerCalls::Reply& reply) const {
+    const auto request = read_struct<service::BanRequest>(body);
+    if (!request) return;
+    if (!is_trusted(from)) {
+        return reply(ban_response(false,
+                                  "that node may not serve every site, so it cannot change "
+                                  "bans. Run the command on the balancer"));
+    }
+    Balancer& balancer = *parts_.sources.balancer;
+    const Result<std::string> outcome = balancer.bans().change(*request);
+    if (!outcome) return reply(ban_response(false, outcome.error().message));
+    if (const Duration delay = balancer.bans().delay(); delay > Duration()) {
+        return reply(ban_response(
+            true, fmt::format("{}. Because of many recent changes, this takes effect in {} s",
+                              *outcome, std::chrono::ceil<std::chrono::seconds>(delay).count())));
+    }
+    balancer.deliveries().when_settled(
+        [reply, sentence = *outcome](const service::Delivery& delivery) {
+            // A refusal concerns an application, and the bans apply without it.
+            if (delivery.is_served() || delivery.state == service::Delivery::State::Refused)
+                return reply(ban_response(true, sentence));
+            reply(ban_response(
+                false, "the change is stored, but not in effect. " + delivery.problem.text()));
+        });
+}
+
+Json BanDriver::records_after(const service::BanRecords& known) const {
+    const service::BanList& list = parts_.sources.balancer->bans().list();
+    const auto revision = static_cast<std::uint64_t>(known.run == run_ ? known.revision : 0);
+    return struct_json(service::BanRecords{run_, static_cast<std::int64_t>(list.revision()),
+                                           list.changed_after(revision)});
+}
+
+}  // namespace scrimp::app

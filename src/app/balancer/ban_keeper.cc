@@ -1,0 +1,134 @@
+#include "app/balancer/ban_keeper.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/balancer/rollout_setup.h"
+#include "providers/providers.h"
+#include "proxy/engines.h"
+#include "runtime/host/retried_writes.h"
+#include "runtime/host/state_layout.h"
+#include "text/json_fields.h"
+#include "text/json_writer.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr Duration ban_save_pause = std::chrono::seconds{1};
+/// The wall clock may jump, and a member may move to a banned address.
+constexpr std::int64_t ban_review_seconds = 60;
+
+}  // namespace
+
+BanKeeper::BanKeeper(boost::asio::io_context& loop, runtime::FileThread& files,
+                     const Config& config, RegistryDriver& routes)
+    : files_(files),
+      routes_(routes),
+      path_(runtime::state::bans.path(config.state_dir, config.state_name())),
+      unsupported_proxy_(generator_of(config).applies_bans ? "" : generator_of(config).name),
+      timer_(loop, [this](Instant now) { run_due(now); }) {
+    load();
+    apply(config);
+}
+
+void BanKeeper::apply(const Config& config) {
+    const proxy::RenderOptions& render = config.load_balancer_config.render;
+    proxies_.clear();
+    for (const auto* const list :
+         {&render.trusted_proxies, &render.identity_proxies, &render.proxy_protocol_from}) {
+        for (const Network& each : *list) proxies_.push_back({each, "a trusted proxy"});
+    }
+    update_table(runtime::now());
+    run_due(runtime::now());
+}
+
+void BanKeeper::set_members(std::function<std::vector<service::ProtectedNetwork>()> read) {
+    members_ = std::move(read);
+}
+
+Result<std::string> BanKeeper::change(const service::BanRequest& request) {
+    if (!unsupported_proxy_.empty() && !request.lifts) {
+        return fail(fmt::format(
+            "bans need {}, and this balancer uses {}. For a single site, run `scrimplb set SITE "
+            "deny "
+            "--add ADDRESS`",
+            proxy::generator_names([](const proxy::Generator& each) { return each.applies_bans; }),
+            unsupported_proxy_));
+    }
+    Result<std::string> outcome =
+        list_.change(runtime::unix_seconds(), request, protected_networks());
+    run_due(runtime::now());
+    return outcome;
+}
+
+void BanKeeper::merge(std::span<const service::Ban> bans) {
+    list_.merge(runtime::unix_seconds(), bans);
+    run_due(runtime::now());
+}
+
+Duration BanKeeper::delay() const {
+    return applied_revision_ == list_.revision() ? Duration()
+                                                 : pace_.next_allowed() - runtime::now();
+}
+
+void BanKeeper::save() {
+    if (std::exchange(saved_revision_, list_.revision()) == list_.revision() || path_.empty())
+        return;
+    next_save_ = runtime::now() + ban_save_pause;
+    const service::BanRecords records{.bans = list_.changed_after(0)};
+    files_.writes().replace(path_, json_text(struct_json(records, {{"version", 1}})) + "\n");
+}
+
+std::vector<service::ProtectedNetwork> BanKeeper::protected_networks() const {
+    std::vector<service::ProtectedNetwork> all = proxies_;
+    all.push_back({*parse_network("127.0.0.0/8"), "an address of this balancer"});
+    for (const auto& each :
+         providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>()))
+        all.push_back({service::network_of_one(each.address), "an address of this balancer"});
+    if (members_) std::ranges::move(members_(), std::back_inserter(all));
+    return all;
+}
+
+void BanKeeper::load() {
+    const auto parse = [](std::string_view text, std::size_t*) -> Result<service::BanRecords> {
+        const Result<Json> json = parse_json(text, {.bytes_max = text.size()});
+        if (!json) return tl::unexpected(json.error());
+        auto records = read_struct<service::BanRecords>(*json);
+        if (!records || count_at(*json, "version") != 1) return fail("its format is not known");
+        return *std::move(records);
+    };
+    const auto stored =
+        runtime::load_stored<service::BanRecords>(runtime::state::bans, path_, parse);
+    if (stored.is_protected()) path_.clear();
+    if (stored.value) list_.merge(runtime::unix_seconds(), stored.value->bans);
+    saved_revision_ = list_.revision();
+}
+
+void BanKeeper::update_table(Instant now) {
+    applied_revision_ = list_.revision();
+    const std::int64_t unix_now = runtime::unix_seconds();
+    const std::vector<service::Ban> bans = list_.in_force(unix_now);
+    std::int64_t seconds = ban_review_seconds;
+    for (const service::Ban& each : bans) {
+        if (each.expires != 0) seconds = std::min(seconds, each.expires - unix_now);
+    }
+    next_review_ = bans.empty() ? never : now + std::chrono::seconds{seconds};
+    if (unsupported_proxy_.empty() &&
+        routes_.set_bans(service::banned_networks(bans, protected_networks())))
+        pace_.handle_applied(now);
+}
+
+void BanKeeper::run_due(Instant now) {
+    const auto update_at = [&] {
+        return std::max(pace_.next_allowed(),
+                        applied_revision_ == list_.revision() ? next_review_ : now);
+    };
+    if (now >= next_save_) save();
+    if (now >= update_at()) update_table(now);
+    timer_.arm(std::min(update_at(), saved_revision_ == list_.revision() ? never : next_save_));
+}
+
+}  // namespace scrimp::app

@@ -1,0 +1,56 @@
+// Stores a balancer's bans, and puts them into its routing table at a limited pace.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "app/balancer/registry_driver.h"
+#include "service/queries/bans.h"
+
+namespace scrimp::app {
+
+/// The loop must not run on after this object is destroyed.
+class BanKeeper {
+  public:
+    /// Applies the stored bans, so create it before the first rollout. The references must outlive
+    /// this object.
+    BanKeeper(boost::asio::io_context& loop, runtime::FileThread& files, const Config& config,
+              RegistryDriver& routes);
+
+    void apply(const Config& config);
+    /// `read` returns the addresses of the cluster's members.
+    void set_members(std::function<std::vector<service::ProtectedNetwork>()> read);
+
+    [[nodiscard]] const service::BanList& list() const { return list_; }
+    /// Returns a sentence for the user.
+    [[nodiscard]] Result<std::string> change(const service::BanRequest& request);
+    void merge(std::span<const service::Ban> bans);
+    /// Returns how long the latest change must wait for its reload.
+    [[nodiscard]] Duration delay() const;
+    /// Writes the changes that are not stored yet.
+    void save();
+
+  private:
+    [[nodiscard]] std::vector<service::ProtectedNetwork> protected_networks() const;
+    void load();
+    void update_table(Instant now);
+    void run_due(Instant now);
+
+    runtime::FileThread& files_;
+    RegistryDriver& routes_;
+    std::string path_;
+    std::string unsupported_proxy_;  ///< The proxy's name, if it cannot apply bans.
+    std::vector<service::ProtectedNetwork> proxies_;
+    std::function<std::vector<service::ProtectedNetwork>()> members_;
+    service::BanList list_;
+    service::BanPace pace_;
+    std::uint64_t applied_revision_ = 0;
+    std::uint64_t saved_revision_ = 0;
+    Instant next_save_{};
+    Instant next_review_ = never;
+    runtime::DeadlineTimer timer_;
+};
+
+}  // namespace scrimp::app

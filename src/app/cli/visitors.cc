@@ -1,0 +1,162 @@
+// `scrimplb share`, `unshare`, `ban` and `unban`.
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "app/cli/command_flags.h"
+#include "app/cli/qr_code.h"
+#include "app/setup/arguments.h"
+#include "app/setup/share.h"
+#include "service/application/share_links.h"
+#include "service/queries/bans.h"
+
+namespace scrimp::app {
+namespace {
+
+constexpr const char* share_footer =
+    "Anybody who has the link can open the site, without an account. On a site with allow,\n"
+    "basic-auth or forward-auth, the link passes those guards. Any other site becomes private.\n"
+    "Repeating a name replaces its link. Without a name, the command lists the site's links.\n"
+    "Examples:\n"
+    "  scrimplb share photos.example.com gran\n"
+    "  scrimplb share photos.example.com/wedding guests --for 7d\n";
+
+constexpr const char* unshare_footer =
+    "The site stays closed when its last link ends.\n"
+    "Example:\n"
+    "  scrimplb unshare photos.example.com gran\n";
+
+constexpr const char* ban_footer =
+    "A ban applies to every site on every balancer. Without an address, the command lists the\n"
+    "bans. A trusted proxy or a member of the cluster cannot be banned.\n"
+    "Example:\n"
+    "  scrimplb ban 203.0.113.7 --for 1d\n";
+
+constexpr const char* unban_footer =
+    "Example:\n"
+    "  scrimplb unban 203.0.113.7\n";
+
+constexpr Duration link_lifetime_max = std::chrono::days{3650};
+/// So many addresses fit into the body of one request.
+constexpr std::size_t addresses_per_request = 64;
+
+struct VisitorArguments {
+    AdminOptions admin{};
+    CommandOptions command{};
+    ShareRequest request{};
+    std::string site{};
+    std::vector<std::string> words{};  ///< Names of links, or addresses.
+};
+
+template <class Run>
+int run_on_site(const VisitorArguments& arguments, Run run) {
+    const Result<service::Site> site = read_site(arguments.site);
+    if (!site) return report_error(site.error().message, exit_usage);
+    return exit_status_of(find_local_node(arguments.admin).and_then([&](const LocalNode& node) {
+        return run(*site, node);
+    }));
+}
+
+int run_share(const VisitorArguments& arguments, bool has_name) {
+    ShareRequest request = arguments.request;
+    if (!has_name) return run_on_site(arguments, print_links);
+    if (const Result<void> named = service::check_share_name(request.name); !named)
+        return report_error(named.error().message, exit_usage);
+    return run_on_site(arguments, [&](const service::Site& site, const LocalNode& node) {
+        request.site = site;
+        return share(request, node, arguments.command, [](const std::string& url) {
+            if (isatty(STDOUT_FILENO) == 1) std::fputs(terminal_qr_code(url).c_str(), stdout);
+        });
+    });
+}
+
+int run_unshare(const VisitorArguments& arguments) {
+    return run_on_site(arguments, [&](const service::Site& site, const LocalNode& node) {
+        return unshare(site, arguments.words, node, arguments.command);
+    });
+}
+
+int run_ban(const VisitorArguments& arguments, const std::string& path) {
+    const std::vector<std::string>& addresses = arguments.words;
+    if (addresses.empty()) return ask_and_print(arguments.admin, "/v1/bans");
+    for (const std::string& each : addresses) {
+        if (const auto network = service::parse_banned_network(each); !network)
+            return report_error(network.error().message, exit_usage);
+    }
+    for (std::size_t at = 0; at < addresses.size(); at += addresses_per_request) {
+        Json body;
+        for (std::size_t i = at; i < std::min(at + addresses_per_request, addresses.size()); ++i)
+            body["addresses"].push_back(addresses[i]);
+        if (const auto seconds = arguments.request.lifetime / std::chrono::seconds{1}; seconds > 0)
+            body["for"] = std::to_string(seconds) + "s";
+        if (const int status = act_and_print(arguments.admin, path, body); status != 0)
+            return status;
+    }
+    return 0;
+}
+
+void add_shared_site(CLI::App& verb, VisitorArguments& arguments) {
+    verb.add_option("site", arguments.site, "A domain, a URL or an application")
+        ->type_name("SITE")
+        ->required();
+    verb.add_flag("--dry-run", arguments.command.dry_run,
+                  "Run all checks and show the change without applying it");
+    add_duration(verb, "--timeout", "How long to wait for the result (default: 30s)",
+                 arguments.command.timeout, std::chrono::hours{24});
+}
+
+}  // namespace
+
+void add_visitor_verbs(CLI::App& cli, Verbs& verbs) {
+    const auto arguments = std::make_shared<VisitorArguments>();
+    const auto add = [&](const char* name, const char* summary, const char* footer) -> CLI::App& {
+        CLI::App& verb = *cli.add_subcommand(name, summary);
+        verb.footer(footer);
+        add_where(verb, {arguments, &arguments->admin});
+        return verb;
+    };
+    const auto add_addresses = [&arguments](CLI::App& verb) {
+        return verb.add_option("address", arguments->words, "IP addresses or networks")
+            ->type_name("ADDRESS");
+    };
+
+    CLI::App& shares = add("share", "Create a link that lets one person into a site", share_footer);
+    add_shared_site(shares, *arguments);
+    CLI::Option* const name =
+        shares.add_option("name", arguments->request.name, "Who the link is for")
+            ->type_name("NAME");
+    add_duration(shares, "--for", "End the link after this time, such as 7d (default: never)",
+                 arguments->request.lifetime, link_lifetime_max);
+    shares.get_option("--for")->needs(name);
+    shares
+        .add_flag("--make-private", arguments->request.makes_private,
+                  "Continue without asking if the link makes a public site private")
+        ->needs(name);
+    verbs.push_back({&shares, [arguments, name] { return run_share(*arguments, !name->empty()); }});
+
+    CLI::App& unshares = add("unshare", "End a link", unshare_footer);
+    add_shared_site(unshares, *arguments);
+    unshares.add_option("name", arguments->words, "The names of links")
+        ->type_name("NAME")
+        ->required();
+    verbs.push_back({&unshares, [arguments] { return run_unshare(*arguments); }});
+
+    CLI::App& bans = add("ban", "Keep an IP address out of every site", ban_footer);
+    CLI::Option* const banned = add_addresses(bans);
+    add_duration(bans, "--for", "End the ban after this time, such as 1d (default: never)",
+                 arguments->request.lifetime, service::ban_duration_max);
+    bans.get_option("--for")->needs(banned);
+    verbs.push_back({&bans, [arguments] { return run_ban(*arguments, "/v1/ban"); }});
+
+    CLI::App& unbans = add("unban", "End a ban", unban_footer);
+    add_addresses(unbans)->required();
+    verbs.push_back({&unbans, [arguments] { return run_ban(*arguments, "/v1/unban"); }});
+}
+
+}  // namespace scrimp::app

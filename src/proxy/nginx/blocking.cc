@@ -1,0 +1,135 @@
+#include "proxy/nginx/blocking.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <string>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/strings.h"
+#include "proxy/generator/defaults.h"
+#include "proxy/nginx/variables.h"
+
+namespace scrimp::proxy {
+namespace {
+
+/// The names that these programs give in User-Agent. No search engine's main crawler is among them.
+constexpr auto crawler_names = std::to_array<std::string_view>(
+    {// AI crawlers and assistants.
+     "AI2Bot", "Amazonbot", "anthropic-ai", "Bytespider", "CCBot", "ChatGPT-User",
+     "Claude(?:Bot|-User|-SearchBot|-Web)", "cohere-(?:ai|training)", "DeepSeekBot", "Diffbot",
+     "DuckAssistBot", "FacebookBot", "Google(?:Other|-CloudVertexBot)", "GPTBot", "ImagesiftBot",
+     "meta-external(?:agent|fetcher)", "MistralAI-User", "OAI-SearchBot", "omgili", "PanguBot",
+     "Perplexity(?:Bot|-User)", "TikTokSpider", "Timpibot", "Webzio", "YouBot",
+     // Scrapers.
+     "AhrefsBot", "Barkrowler", "BLEXBot", "Crawl4AI", "DataForSeoBot", "DotBot", "Firecrawl",
+     "img2dataset", "MJ12bot", "Scrapy", "SemrushBot"});
+
+/// The first expression recognizes the usual browsers, which saves them the slower ones. A program
+/// that names itself or its home page is not a browser, even if it begins with "Mozilla". The
+/// leading space lets PCRE skip to the beginnings of words.
+constexpr std::string_view crawler_maps = R"nginx(map " $http_user_agent" $scrimp_agent {{
+    "~^ Mozilla/5[.]0 [(](?:Windows|Macintosh|X11|Linux|Android|iPhone|iPad)[^()]*+[)] (?:AppleWebKit/[\d.]++ [(]KHTML, like Gecko[)]|Gecko/[\d.]++)(?: (?:Chrome|Safari|Firefox|Version|Mobile|Edg|CriOS)(?:/[\w.]++)?+)++$" browser;
+    "~*[ (;](?:{})" crawler;
+    "~*compatible|http|bot[/;)]|feed|rss" '';
+    "~*^ Mozilla/" browser;
+}}
+map $uri $scrimp_is_content {{
+    default 1;
+    /robots.txt '';
+    "~^/[.]well-known/" '';
+}}
+map $scrimp_agent $scrimp_crawler {{
+    crawler $scrimp_is_content;
+}})nginx";
+
+constexpr std::string_view challenge_maps =
+    R"nginx(# Only a browser that opens a page can pass the challenge.
+map $scrimp_agent$cookie_{} $scrimp_untested {{
+    browser $scrimp_opens_page;
+}}
+map "$request_method $http_sec_fetch_dest$http_authorization$http_scrimplb_key $http_accept\n$uri" $scrimp_opens_page {{
+    "~*(?:rss|atom)[+]xml|\n.*(?:/api/|/(?:feed|rss|atom)s?/?$|[.](?:xml|rss|atom|ics|json)$)" '';
+    "~^GET (?:document)? (?:[*]/[*]|.*text/html.*)?\n" $scrimp_is_content;
+}})nginx";
+
+/// Groups the names by their first letters, so that PCRE tries only a few of them for each word.
+std::string crawler_pattern() {
+    std::map<std::string, std::vector<std::string_view>> by_initial;
+    for (const std::string_view name : crawler_names)
+        by_initial[lower(name.substr(0, 1))].push_back(name.substr(1));
+    std::vector<std::string> groups;
+    groups.reserve(by_initial.size());
+    for (const auto& [initial, rests] : by_initial)
+        groups.push_back(fmt::format("{}(?:{})", initial, fmt::join(rests, "|")));
+    return fmt::to_string(fmt::join(groups, "|"));
+}
+
+void write_status_jump(Text& text, std::string_view condition, int status,
+                       std::string_view location) {
+    write_line_if(text, condition, fmt::format("return {};", status));
+    text.line(fmt::format("error_page {} = {};", status, location));
+}
+
+void write_blocked_page(Text& text, std::string_view location, std::string_view page) {
+    text.open(fmt::format("location {}", location));
+    text.line(fmt::format("set $scrimp_blocked {};", nginx_blocked_mark));
+    text.line("types {}");  // The URL's extension must not select the type.
+    text.line(fmt::format("default_type \"{}\";", unavailable_page_type));
+    text.line("add_header Cache-Control no-store always;");
+    text.line(fmt::format("return 403 '{}';", page));
+    text.close();
+}
+
+}  // namespace
+
+void NginxBlocking::add(const service::Options& options) {
+    bots = std::max(bots, options.bots.value_or(service::Bots::Allow));
+    has_links |= options.share.has_value();
+}
+
+NginxBlocking nginx_blocking(const service::RoutingTable& table) {
+    NginxBlocking blocking{.has_bans = !table.bans->empty()};
+    for (const service::Route& route : table.routes) blocking.add(*route.application.options);
+    return blocking;
+}
+
+void write_blocking_variables(Text& text, const service::RoutingTable& table) {
+    const NginxBlocking blocking = nginx_blocking(table);
+    if (blocking.any()) write_nginx_variable(text, "scrimp_blocked", "");
+    if (blocking.has_bans) write_ban_list(text, *table.bans);
+    if (blocking.bots != service::Bots::Allow)
+        text.line(fmt::format(crawler_maps, crawler_pattern()));
+    if (blocking.bots == service::Bots::Challenge)
+        text.line(fmt::format(challenge_maps, browser_cookie));
+}
+
+void write_ban_list(Text& text, std::span<const Network> bans) {
+    text.open(nginx_ban_list);
+    for (const Network& each : bans) text.line(each.text() + " 1;");
+    text.close();
+}
+
+void write_blocking(Text& text, bool has_bans, service::Bots bots) {
+    if (has_bans) write_status_jump(text, "$scrimp_banned", 434, "@scrimp_blocked");
+    if (bots != service::Bots::Allow)
+        write_status_jump(text, "$scrimp_crawler", 435, "@scrimp_blocked");
+    if (bots == service::Bots::Challenge)
+        write_status_jump(text, "$scrimp_untested", 436, "@scrimp_browser_check");
+}
+
+void write_stranger_rejection(Text& text, std::string_view variable) {
+    write_status_jump(text, fmt::format("{} = ''", variable), 433, "@scrimp_stranger");
+}
+
+void write_blocking_locations(Text& text, const NginxBlocking& blocking) {
+    if (blocking.has_bans || blocking.bots != service::Bots::Allow)
+        write_blocked_page(text, "@scrimp_blocked", blocked_page);
+    if (blocking.bots == service::Bots::Challenge)
+        write_blocked_page(text, "@scrimp_browser_check", browser_check_page);
+    if (blocking.has_links) write_blocked_page(text, "@scrimp_stranger", stranger_page);
+}
+
+}  // namespace scrimp::proxy

@@ -1,0 +1,232 @@
+#include "service/queries/bans.h"
+
+#include <algorithm>
+#include <ranges>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "base/sorted.h"
+#include "base/strings.h"
+#include "text/canonical.h"
+#include "text/dates.h"
+#include "text/table.h"
+#include "text/text_format.h"
+
+namespace scrimp::service {
+namespace {
+
+constexpr std::int64_t ban_versions_per_second = 1000;
+constexpr std::int64_t ended_ban_keep_seconds = 30 * day_seconds;
+constexpr std::int64_t ban_prune_seconds = 3600;
+/// The end of the year 9999, which is the last time that can be printed.
+constexpr std::int64_t ban_time_max = 253'402'300'799;
+
+constexpr int immediate_ban_reloads = 4;
+constexpr Duration ban_pause_min = std::chrono::seconds{2};
+constexpr Duration ban_pause_max = std::chrono::minutes{1};
+/// Each quiet time of this length makes up for one earlier reload.
+constexpr Duration ban_pause_recovery = std::chrono::seconds{30};
+constexpr int counted_ban_reloads_max = immediate_ban_reloads + 6;
+
+bool networks_overlap(const Network& a, const Network& b) {
+    return a.contains(b.base) || b.contains(a.base);
+}
+
+/// Omits the prefix of a single address.
+std::string banned_text(const Network& network) {
+    return network == network_of_one(network.base) ? network.base.ip_text() : network.text();
+}
+
+Result<void> check_unprotected(std::span<const Network> networks,
+                               std::span<const ProtectedNetwork> protected_networks) {
+    for (const Network& each : networks) {
+        for (const auto& [network, role] : protected_networks) {
+            if (!networks_overlap(each, network)) continue;
+            const std::string relation = network.prefix > each.prefix
+                                             ? fmt::format("includes {},", banned_text(network))
+                                             : "is";
+            return fail(fmt::format("{} {} {}, so it cannot be banned. Nothing was changed",
+                                    banned_text(each), relation, role));
+        }
+    }
+    return {};
+}
+
+}  // namespace
+
+void visit_fields(StructFields& json, Ban& ban) {
+    std::string text = ban.network.text();
+    json.required("network", text);
+    json.unless_empty("lifted", ban.is_lifted);
+    json.unless_empty("expires", ban.expires);
+    json.required("version", ban.version);
+    const Result<Network> network = parse_network(text);
+    json.check(network && ban.expires <= ban_time_max &&
+               ban.version / ban_versions_per_second <= ban_time_max);
+    ban.network = network.value_or(Network());
+}
+
+void visit_fields(StructFields& json, BanRecords& records) {
+    json.unless_empty("run", records.run);
+    json.unless_empty("revision", records.revision);
+    json.required("bans", records.bans);
+}
+
+void visit_fields(StructFields& json, BanRequest& request) {
+    json.required("networks", request.networks);
+    json.unless_empty("lifts", request.lifts);
+    json.unless_empty("seconds", request.seconds);
+    json.required("at", request.at);
+    json.check(request.at <= ban_time_max &&
+               request.seconds <= ban_duration_max / std::chrono::seconds{1});
+}
+
+Result<Network> parse_banned_network(const std::string& typed) {
+    return canonical::network(typed).and_then(read_text).and_then([&](const std::string& text) {
+        if (text.find('/') != std::string::npos) return parse_network(text);
+        return Result<Network>(fail("'" + printable(typed, 80) +
+                                    "' is not an IP address, or a network such as 203.0.113.0/24"));
+    });
+}
+
+std::vector<Network> banned_networks(std::span<const Ban> in_force,
+                                     std::span<const ProtectedNetwork> protected_networks) {
+    std::vector<Network> networks;
+    for (const Ban& each : in_force) {
+        if (check_unprotected({&each.network, 1}, protected_networks))
+            networks.push_back(each.network);
+    }
+    return networks;
+}
+
+std::string bans_text(std::span<const Ban> bans) {
+    TextTable table({"ADDRESS", "ENDS"});
+    for (const Ban& each : bans)
+        table.add({banned_text(each.network), each.expires == 0 ? "never" : rfc3339(each.expires)});
+    return table.empty() ? "No address is banned.\n" : table.text();
+}
+
+Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
+                                    std::span<const ProtectedNetwork> protected_networks) {
+    std::vector<Network> networks;
+    for (const std::string& typed : request.networks) {
+        const Result<Network> network = parse_banned_network(typed);
+        if (!network) return tl::unexpected(network.error());
+        networks.push_back(*network);
+    }
+    sort_and_deduplicate(networks);
+    const Result<void> allowed =
+        request.lifts ? check_lifted(now, networks)
+                      : check_unprotected(networks, protected_networks).and_then([&] {
+                            return check_room(now, networks);
+                        });
+    if (!allowed) return tl::unexpected(allowed.error());
+    const std::int64_t expires = request.seconds == 0 ? 0 : now + request.seconds;
+    for (const Network& each : networks) {
+        const auto known = entries_.find(each);
+        const std::int64_t next = known == entries_.end() ? 0 : known->second.ban.version + 1;
+        store({each, request.lifts, expires, std::max(next, request.at * ban_versions_per_second)});
+    }
+    prune(now);
+    const std::string subject = networks.size() == 1 ? banned_text(networks.front()) + " is"
+                                                     : counted(networks.size(), "network") + " are";
+    if (request.lifts) return subject + " not banned any more";
+    return subject + " banned" + (expires == 0 ? "" : " until " + rfc3339(expires));
+}
+
+void BanList::merge(std::int64_t now, std::span<const Ban> bans) {
+    const auto rank = [](const Ban& ban) {
+        return std::tuple(ban.version, !ban.is_lifted, ban.expires);
+    };
+    for (const Ban& each : bans) {
+        const auto known = entries_.find(each.network);
+        if (known == entries_.end() || rank(each) > rank(known->second.ban)) store(each);
+    }
+    prune(now);
+}
+
+std::vector<Ban> BanList::changed_after(std::uint64_t revision) const {
+    std::vector<Ban> bans;
+    for (auto each = by_revision_.upper_bound(revision); each != by_revision_.end(); ++each)
+        bans.push_back(entries_.at(each->second).ban);
+    return bans;
+}
+
+std::vector<Ban> BanList::in_force(std::int64_t now) const {
+    std::vector<Ban> bans;
+    for (const Entry& each : std::views::values(entries_)) {
+        if (each.ban.applies(now)) bans.push_back(each.ban);
+    }
+    return bans;
+}
+
+/// `unban` must not report success while a wider ban still keeps the address out.
+Result<void> BanList::check_lifted(std::int64_t now, std::span<const Network> networks) const {
+    for (const Network& each : networks) {
+        for (int prefix = 0; prefix < each.prefix; ++prefix) {
+            const Network wider = network_of(each.base, prefix);
+            if (!is_banned(now, wider) || std::ranges::binary_search(networks, wider)) continue;
+            return fail(fmt::format(
+                "{0} would stay banned, because it is in {1}. Nothing was changed. To lift that "
+                "ban too, run `scrimplb unban {0} {1}`",
+                banned_text(each), wider.text()));
+        }
+    }
+    return {};
+}
+
+Result<void> BanList::check_room(std::int64_t now, std::span<const Network> networks) const {
+    if (entries_.size() + networks.size() <= bans_max) return {};
+    const auto added =
+        std::ranges::count_if(networks, [&](const Network& each) { return !is_banned(now, each); });
+    if (in_force(now).size() + static_cast<std::size_t>(added) <= bans_max) return {};
+    return fail(fmt::format(
+        "there can be at most {} bans. Nothing was changed. Remove some with `scrimplb unban`, or "
+        "ban whole networks",
+        bans_max));
+}
+
+bool BanList::is_banned(std::int64_t now, const Network& network) const {
+    const auto known = entries_.find(network);
+    return known != entries_.end() && known->second.ban.applies(now);
+}
+
+void BanList::store(const Ban& ban) {
+    Entry& entry = entries_[ban.network];
+    by_revision_.erase(entry.revision);
+    entry = {ban, ++revision_};
+    by_revision_.emplace(revision_, ban.network);
+}
+
+/// Drops the records of bans that ended long ago. Beyond the limit, it drops the oldest records,
+/// and those of ended bans first.
+void BanList::prune(std::int64_t now) {
+    const bool is_full = entries_.size() > ban_records_max;
+    if (!is_full && now < pruned_at_ + ban_prune_seconds) return;
+    pruned_at_ = now;
+    std::vector<Ban> all = changed_after(0);
+    std::ranges::sort(
+        all, {}, [now](const Ban& each) { return std::pair(each.applies(now), each.version); });
+    // A full list shrinks by a tenth, so that the next changes do not sort it again.
+    const std::size_t kept_max = ban_records_max - (is_full ? ban_records_max / 10 : 0);
+    for (const Ban& each : all) {
+        const std::int64_t ended = std::max(each.expires, each.version / ban_versions_per_second);
+        const bool is_old = !each.applies(now) && ended + ended_ban_keep_seconds <= now;
+        if (!is_old && entries_.size() <= kept_max) continue;
+        by_revision_.erase(entries_.at(each.network).revision);
+        entries_.erase(each.network);
+    }
+}
+
+void BanPace::handle_applied(Instant now) {
+    const auto recovered =
+        std::clamp<std::int64_t>((now - next_allowed_) / ban_pause_recovery, 0, recent_);
+    recent_ = std::min(recent_ - static_cast<int>(recovered) + 1, counted_ban_reloads_max);
+    next_allowed_ = now;
+    if (recent_ >= immediate_ban_reloads)
+        next_allowed_ +=
+            std::min(ban_pause_min * (1 << (recent_ - immediate_ban_reloads)), ban_pause_max);
+}
+
+}  // namespace scrimp::service

@@ -1,0 +1,128 @@
+// The addresses that `scrimplb ban` keeps out of every site.
+//
+// Balancers exchange these records, and the one with the higher version wins. A lifted or expired
+// ban stays as a record for a month, so that a balancer which was offline cannot bring it back.
+//
+// Cost: O(log n) for a change, and O(changes) for a peer that has fetched before.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "base/endpoint.h"
+#include "base/result.h"
+#include "base/time.h"
+#include "text/struct_fields.h"
+
+namespace scrimp::service {
+
+/// A proxy needs about 0.5 kB for each banned IPv4 address, and 3 kB for each IPv6 address.
+inline constexpr std::size_t bans_max = 20'000;
+inline constexpr std::size_t ban_records_max = 2 * bans_max;
+inline constexpr Duration ban_duration_max = std::chrono::days{3650};
+/// The first balancer_level that has bans.
+inline constexpr std::uint64_t bans_level = 10;
+
+struct Ban {
+    Network network{};
+    bool is_lifted = false;
+    std::int64_t expires = 0;  ///< In Unix seconds. Zero means never.
+    std::int64_t version = 0;  ///< The time of the command, in Unix milliseconds.
+
+    [[nodiscard]] bool applies(std::int64_t now) const {
+        return !is_lifted && (expires == 0 || now < expires);
+    }
+    friend bool operator==(const Ban&, const Ban&) = default;
+};
+void visit_fields(StructFields& json, Ban& ban);
+
+/// What a balancer stores, and what it sends to a peer.
+struct BanRecords {
+    std::int64_t run = 0;  ///< A random number for each start, after which revisions begin again.
+    std::int64_t revision = 0;
+    std::vector<Ban> bans{};
+};
+void visit_fields(StructFields& json, BanRecords& records);
+
+/// The arguments of `ban` or `unban`.
+struct BanRequest {
+    std::vector<std::string> networks{};
+    bool lifts = false;
+    std::int64_t seconds = 0;  ///< Zero means until `unban`.
+    /// The time of the command in Unix seconds, so that all balancers give it the same version.
+    std::int64_t at = 0;
+};
+void visit_fields(StructFields& json, BanRequest& request);
+
+/// Reads an IP address or a network, as people type it.
+[[nodiscard]] Result<Network> parse_banned_network(const std::string& typed);
+
+[[nodiscard]] inline Network network_of_one(const Endpoint& address) {
+    return network_of(address, address.is_ipv4() ? 32 : 128);
+}
+
+/// A network that no ban may overlap.
+struct ProtectedNetwork {
+    Network network;
+    std::string role;  ///< For example "a trusted proxy".
+};
+
+/// Returns the networks that the proxy must reject. A ban does not apply to a network that has
+/// become protected since, or that only this balancer protects.
+[[nodiscard]] std::vector<Network> banned_networks(
+    std::span<const Ban> in_force, std::span<const ProtectedNetwork> protected_networks);
+/// Returns a table of the bans for people.
+[[nodiscard]] std::string bans_text(std::span<const Ban> bans);
+
+/// All times are Unix seconds.
+class BanList {
+  public:
+    /// Applies the whole request, or nothing if it fails. Returns a sentence for the user.
+    [[nodiscard]] Result<std::string> change(std::int64_t now, const BanRequest& request,
+                                             std::span<const ProtectedNetwork> protected_networks);
+    /// Takes stored records, or those of a peer.
+    void merge(std::int64_t now, std::span<const Ban> bans);
+
+    /// Returns a number that grows with each change.
+    [[nodiscard]] std::uint64_t revision() const { return revision_; }
+    [[nodiscard]] std::vector<Ban> changed_after(std::uint64_t revision) const;
+    /// Returns the bans that apply, sorted by network.
+    [[nodiscard]] std::vector<Ban> in_force(std::int64_t now) const;
+
+  private:
+    struct Entry {
+        Ban ban;
+        std::uint64_t revision;
+    };
+
+    [[nodiscard]] Result<void> check_lifted(std::int64_t now,
+                                            std::span<const Network> networks) const;
+    [[nodiscard]] Result<void> check_room(std::int64_t now,
+                                          std::span<const Network> networks) const;
+    [[nodiscard]] bool is_banned(std::int64_t now, const Network& network) const;
+    void store(const Ban& ban);
+    void prune(std::int64_t now);
+
+    std::map<Network, Entry> entries_;
+    std::map<std::uint64_t, Network> by_revision_;
+    std::uint64_t revision_ = 0;
+    std::int64_t pruned_at_ = 0;
+};
+
+/// Spaces the reloads that bans cause. The first few changes are applied at once. The pause then
+/// doubles up to a minute, and starts again after a quiet time.
+class BanPace {
+  public:
+    [[nodiscard]] Instant next_allowed() const { return next_allowed_; }
+    void handle_applied(Instant now);
+
+  private:
+    Instant next_allowed_{};
+    int recent_ = 0;
+};
+
+}  // namespace scrimp::service

@@ -1,0 +1,86 @@
+#include "service/queries/bans.h"
+
+#include <gtest/gtest.h>
+
+#include "text/json_writer.h"
+
+namespace scrimp::service {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::int64_t ban_day = 86'400;
+constexpr std::int64_t first_ban_at = 1'800'000'000;
+
+Result<std::string> run_ban(BanList& list, std::int64_t now, BanRequest request) {
+    request.at = now;
+    const std::vector<ProtectedNetwork> proxies{{*parse_network("192.0.2.0/24"), "a proxy"}};
+    return list.change(now, request, proxies);
+}
+
+TEST(BanList, ends_a_ban_at_its_time) {
+    BanList list;
+    ASSERT_TRUE(run_ban(list, first_ban_at, {.networks = {" 203.0.113.7"}, .seconds = 60}));
+    EXPECT_EQ(list.in_force(first_ban_at + 59).size(), 1U);
+    EXPECT_EQ(list.in_force(first_ban_at + 60).size(), 0U);
+}
+
+TEST(BanList, changes_nothing_if_one_address_is_refused) {
+    BanList list;
+    for (const char* refused :
+         {"192.0.2.9", "192.0.0.0/8", "::ffff:192.0.2.9", "example.com", "all"})
+        EXPECT_FALSE(run_ban(list, first_ban_at, {.networks = {"203.0.113.7", refused}}))
+            << refused;
+    EXPECT_EQ(list.revision(), 0U);
+}
+
+TEST(BanList, a_stale_peer_does_not_bring_back_a_lifted_ban) {
+    BanList list;
+    BanList stale;
+    for (BanList* const each : {&list, &stale})
+        ASSERT_TRUE(run_ban(*each, first_ban_at, {.networks = {"2001:db8::/64"}}));
+    // The clock of the machine that runs `unban` is behind.
+    ASSERT_TRUE(run_ban(list, first_ban_at - 3600, {.networks = {"2001:db8::/64"}, .lifts = true}));
+    const std::int64_t later = first_ban_at + (20 * ban_day);
+    const std::uint64_t revision = list.revision();
+    list.merge(later, stale.changed_after(0));
+    EXPECT_EQ(list.revision(), revision);
+    const std::string sent = json_text(struct_json(BanRecords{.bans = list.changed_after(0)}));
+    stale.merge(later, parse_struct<BanRecords>(sent).value().bans);
+    EXPECT_TRUE(stale.in_force(later).empty());
+    list.merge(later + (20 * ban_day), {});
+    EXPECT_TRUE(list.changed_after(0).empty());
+}
+
+TEST(BanList, is_limited_and_makes_room_by_dropping_ended_bans) {
+    BanList list;
+    for (std::int64_t day = 0; day < 3; ++day) {
+        const std::int64_t now = first_ban_at + (day * ban_day);
+        BanRequest request{.seconds = 60};
+        for (std::size_t i = 0; i < bans_max; ++i) {
+            request.networks.push_back("10." + std::to_string(day) + "." + std::to_string(i / 256) +
+                                       "." + std::to_string(i % 256));
+        }
+        ASSERT_TRUE(run_ban(list, now, request));
+        EXPECT_FALSE(run_ban(list, now, {.networks = {"203.0.113.7"}}));
+        EXPECT_EQ(list.in_force(now).size(), bans_max);
+        EXPECT_LE(list.changed_after(0).size(), ban_records_max);
+    }
+}
+
+TEST(BanPace, allows_few_reloads_in_a_burst_and_recovers) {
+    BanPace pace;
+    const Instant start = Instant() + 1h;
+    int reloads = 0;
+    for (Instant now = start; now < start + 10min; now += 100ms) {
+        if (now < pace.next_allowed()) continue;
+        pace.handle_applied(now);
+        ++reloads;
+    }
+    EXPECT_LE(reloads, 18);
+    pace.handle_applied(start + 20min);
+    EXPECT_EQ(pace.next_allowed(), start + 20min);
+}
+
+}  // namespace
+}  // namespace scrimp::service
