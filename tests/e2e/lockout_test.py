@@ -129,6 +129,7 @@ class LockoutCase(ClusterCase):
     def command(self, *words, node=None):
         done = scrimplb(*words, "--config-file", (node or self.backend).config_path, seconds=90)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return done.stdout
 
     def request(self, name, path, headers=""):
         host, port = f"{name}.scrimp.test", self.cluster.nginx.https_port
@@ -136,8 +137,8 @@ class LockoutCase(ClusterCase):
         connection.sendall(f"GET {path} HTTP/1.1\r\nHost: {host}\r\n{headers}\r\n".encode())
         return connection
 
-    def websocket(self, name):
-        connection = self.request(name, "/socket", UPGRADE)
+    def websocket(self, name, headers=""):
+        connection = self.request(name, "/socket", UPGRADE + headers)
         self.assertIn(b" 101 ", connection.recv(4096))
         self.assertTrue(echoes(connection))
         return connection
@@ -197,6 +198,23 @@ class OtherLockouts(LockoutCase):
         server, = self.start_backend("terminal")
         self.event_stream("terminal", server)
         self.command("config", "rollback", generation, node=self.cluster.balancer)
+        self.wait_closed(server)
+
+    def test_the_end_of_a_link_closes_streams_but_a_new_link_or_a_ban_does_not(self):
+        self.start_packaged()
+        server, = self.start_backend("terminal")
+
+        def socket_with_link(*words):
+            printed = self.command("share", "terminal.scrimp.test", *words, "--make-private")
+            return self.websocket("terminal", re.search(r"Scrimplb-Key: \w+", printed)[0] + "\r\n")
+
+        first, second = socket_with_link("gran"), socket_with_link("bob")
+        self.command("ban", "203.0.113.7")
+        self.cluster.wait_quiet(2)
+        self.assertEqual([echoes(first), echoes(second)], [True, True])
+        self.command("unshare", "terminal.scrimp.test", "gran")
+        self.wait_closed(server)
+        socket_with_link("guest", "--for=6s")
         self.wait_closed(server)
 
     def test_a_new_guard_closes_the_streams_of_a_drained_site(self):

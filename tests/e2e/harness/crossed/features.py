@@ -5,6 +5,7 @@ To add a feature, write a subclass with the decorator @feature.
 
 import dataclasses
 import pathlib
+import re
 import shutil
 import tempfile
 
@@ -190,6 +191,41 @@ class GuardedPath(Feature):
     def visitors(self, visitors: Visitors) -> list[Visitor]:
         return [*super().visitors(visitors), Visitor(self.site, "/admin"),
                 Visitor(self.site, "/admin", is_stranger=True)]
+
+
+@feature
+class Link(Feature):
+    site = Site("link", 8013, ("b1", "b2"))
+    options = ("share",)
+
+    def set_up(self) -> None:
+        super().set_up()
+        printed = self.machine.run(f"scrimplb share {self.site.domain} gran --make-private")
+        self.key, = re.findall(r"Scrimplb-Key: (\w+)", printed)
+
+    def visitors(self, visitors: Visitors) -> list[Visitor]:
+        holders = [dataclasses.replace(each, cookie=f"scrimplb_share={self.key}.")
+                   for each in super().visitors(visitors)]
+        return [*holders, Visitor(self.site, is_stranger=True)]
+
+
+@feature
+class Bots(Feature):
+    """The strangers pose as a browser without the cookie, and as a crawler."""
+
+    site = Site("bots", 8014, ("b1", "b2"))
+    options = ("bots",)
+    flags = "--bots challenge"
+
+    def set_up(self) -> None:
+        super().set_up()
+        self.machine.run("scrimplb ban 203.0.113.7")
+
+    def visitors(self, visitors: Visitors) -> list[Visitor]:
+        return [*super().visitors(visitors),
+                Visitor(self.site, agent="Mozilla/5.0", cookie="scrimplb_browser=1"),
+                *(Visitor(self.site, agent=each, is_stranger=True)
+                  for each in ("Mozilla/5.0", "GPTBot/1.2"))]
 
 
 @feature

@@ -18,8 +18,8 @@ MARK = "x-step"
 
 NOT_DRAWN = {"$schema", "name", "domains", "paths", "path-options", "listen-port", "plain-http",
              "application-port", "application-socket", "folder", "spa", "protocol", "redirect-to",
-             "standby", "shared-data"}
-"""They say which site is meant, and what serves it."""
+             "standby", "shared-data", "share"}
+"""They say which site is meant, and what serves it. Only `scrimplb share` creates links."""
 NEEDS = {"satisfy": ("allow", "basic-auth"), "skip-auth-preflight": ("basic-auth",)}
 
 
@@ -42,7 +42,7 @@ def samples(folder: str, address: str, step: int) -> Options:
         "request-headers": json.dumps({"x-a": str(step), "x-c": None}),
         "weight": "50", "label": "new", "canary": '{"label": "new", "share": 40}',
         "balance": "least-conn", "sticky-cookie": "backend", "backend-keepalive": "false",
-        "underscore-headers": "true", "cache": "true", "cache-lifetime": "1h",
+        "bots": "challenge", "underscore-headers": "true", "cache": "true", "cache-lifetime": "1h",
         "health-check": '{"type": "http", "path": "/", "interval": "5s", "rise": 1}',
         "connect-timeout": "9s", "read-timeout": "4h", "send-timeout": "2m",
         "body-limit": "20m", "buffer-uploads": "true", "concurrency-limit": "500",

@@ -41,6 +41,7 @@ class Visitor:
     listens_to: str = ""
     """The backend to which this visitor keeps a WebSocket. The visitor sends nothing on it."""
     cookie: str = ""
+    agent: str = ""
     stays_on: str = ""
     """The backend that the cookie selects."""
     form_bytes: int = 0
@@ -159,6 +160,7 @@ class Visitors:
                  *([_credentials(str(random.random()))] if visitor.guesses else []),
                  *([f"Content-Length: {visitor.form_bytes}"] if visitor.form_bytes else []),
                  *([f"Cookie: {visitor.cookie}"] if visitor.cookie else []),
+                 *([f"User-Agent: {visitor.agent}"] if visitor.agent else []),
                  *(_UPGRADE if visitor.listens_to else []), "", ""]
         with contextlib.ExitStack() as stack:
             connection = stack.enter_context(socket.create_connection(
