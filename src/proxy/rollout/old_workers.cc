@@ -43,7 +43,7 @@ bool lacks_memory(const OldWorkers& workers) {
 bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config, WaitingChange change,
                    Duration waited) {
     if ((change.removes || change.adds_site) && waited >= important_wait_max) return false;
-    if (lacks_memory(workers)) return waited < memory_wait_max;
+    if (lacks_memory(workers)) return change.only_bans || waited < memory_wait_max;
     const std::uint32_t allowed =
         config.old_generations_max.value_or(generations_by_memory(workers));
     if (workers.generations < (change.removes ? 2 : 1) * allowed) return false;

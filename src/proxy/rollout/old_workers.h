@@ -2,8 +2,9 @@
 //
 // Each generation is a copy of the proxy, and constant churn with endless connections would fill
 // the memory. So changes slow down once old workers have half of the memory that would be free
-// without them. A removal of an upstream slows down only at twice as many generations. No wait is
-// unlimited: if a reload still does not fit into memory afterwards, the oldest workers are ended.
+// without them. A removal of an upstream slows down only at twice as many generations. If a reload
+// still does not fit into memory afterwards, the oldest workers are ended. A ban waits on instead,
+// because it must not close the connections of others.
 #pragma once
 
 #include <string>
@@ -18,6 +19,7 @@ namespace scrimp::proxy::rollout {
 struct WaitingChange {
     bool removes = false;    ///< It removes an upstream, or changes a site's options or guards.
     bool adds_site = false;  ///< It gives a backend to a site that has none.
+    bool only_bans = false;  ///< It changes nothing but the bans.
 };
 
 /// Whether old workers exist, and too little memory is free for another reload.

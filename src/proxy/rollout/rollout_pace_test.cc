@@ -21,6 +21,7 @@ Result<Rendered> render_hosts(const service::RoutingTable& table, const RenderOp
         for (const auto& upstream : route.upstreams) names += "+" + upstream.member_name;
         names += ",";
     }
+    if (table.bans) names += "bans";
     return Rendered{.text = "begin " + names + " end", .generation = "of " + names};
 }
 
@@ -403,6 +404,21 @@ TEST(RolloutDebounce, ends_old_workers_instead_of_waiting_for_memory_without_lim
         EXPECT_EQ(stage.rollout().reloads(), 2U);
         EXPECT_EQ(stage.world.old_workers.workers, 0U);
     }
+}
+
+TEST(RolloutDebounce, ends_no_worker_for_a_ban) {
+    Stage stage(config(), hosts);
+    stage.settle_on(web(1, 10, 13));
+    stage.world.old_workers = of_30_megabytes(1, 70);
+    service::RoutingTable banning = web(2, 10, 13);
+    banning.bans = service::Shared(std::vector{*parse_network("192.0.2.0/24")});
+    stage.give(banning);
+    stage.run_for(std::chrono::minutes{20}, 10000);
+    EXPECT_EQ(stage.rollout().reloads(), 1U);
+    EXPECT_EQ(stage.world.old_workers.workers, 1U);
+    stage.world.old_workers = {};
+    stage.run_for(seconds{2});
+    EXPECT_EQ(stage.rollout().reloads(), 2U);
 }
 
 TEST(RolloutDebounce, restores_a_site_soon_and_ends_no_worker_while_memory_is_free) {

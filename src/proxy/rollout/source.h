@@ -17,6 +17,7 @@ struct Source {
 
     /// A table of only these routes. Like render(), it needs `table`.
     [[nodiscard]] service::RoutingTable to_table() const;
+    [[nodiscard]] bool differs_only_in_bans(const Source& other) const;
     [[nodiscard]] Result<Rendered> render(const Generator& generator,
                                           const RolloutConfig& config) const;
     /// The routes from index `from` on whose applications `before` does not have.
