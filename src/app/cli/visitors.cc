@@ -65,6 +65,8 @@ int run_on_site(const VisitorArguments& arguments, Run run) {
 
 int run_share(const VisitorArguments& arguments, bool has_name) {
     ShareRequest request = arguments.request;
+    if (!has_name && (request.lifetime > Duration() || request.makes_private))
+        return report_error("a new link needs a name after the site", exit_usage);
     if (!has_name) return run_on_site(arguments, print_links);
     if (const Result<void> named = service::check_share_name(request.name); !named)
         return report_error(named.error().message, exit_usage);
@@ -84,6 +86,9 @@ int run_unshare(const VisitorArguments& arguments) {
 
 int run_ban(const VisitorArguments& arguments, const std::string& path) {
     const std::vector<std::string>& addresses = arguments.words;
+    // A script with an empty variable must not take the list for a successful ban.
+    if (addresses.empty() && arguments.request.lifetime > Duration())
+        return report_error("a new ban needs an address", exit_usage);
     if (addresses.empty()) return ask_and_print(arguments.admin, "/v1/bans");
     for (const std::string& each : addresses) {
         if (const auto network = service::parse_banned_network(each); !network)
@@ -128,16 +133,13 @@ void add_visitor_verbs(CLI::App& cli, Verbs& verbs) {
 
     CLI::App& shares = add("share", "Create a link that lets one person into a site", share_footer);
     add_shared_site(shares, *arguments);
-    CLI::Option* const name =
+    const CLI::Option* const name =
         shares.add_option("name", arguments->request.name, "Who the link is for")
             ->type_name("NAME");
     add_duration(shares, "--for", "End the link after this time, such as 7d (default: never)",
                  arguments->request.lifetime, link_lifetime_max);
-    shares.get_option("--for")->needs(name);
-    shares
-        .add_flag("--make-private", arguments->request.makes_private,
-                  "Continue without asking if the link makes a public site private")
-        ->needs(name);
+    shares.add_flag("--make-private", arguments->request.makes_private,
+                    "Continue without asking if the link makes a public site private");
     verbs.push_back({&shares, [arguments, name] { return run_share(*arguments, !name->empty()); }});
 
     CLI::App& unshares = add("unshare", "End a link", unshare_footer);
@@ -148,10 +150,9 @@ void add_visitor_verbs(CLI::App& cli, Verbs& verbs) {
     verbs.push_back({&unshares, [arguments] { return run_unshare(*arguments); }});
 
     CLI::App& bans = add("ban", "Keep an IP address out of every site", ban_footer);
-    CLI::Option* const banned = add_addresses(bans);
+    add_addresses(bans);
     add_duration(bans, "--for", "End the ban after this time, such as 1d (default: never)",
                  arguments->request.lifetime, service::ban_duration_max);
-    bans.get_option("--for")->needs(banned);
     verbs.push_back({&bans, [arguments] { return run_ban(*arguments, "/v1/ban"); }});
 
     CLI::App& unbans = add("unban", "End a ban", unban_footer);
