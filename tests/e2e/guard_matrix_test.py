@@ -6,6 +6,7 @@ The guards are read from the option rows, so a new guard fails here until it has
 """
 
 import base64
+import hashlib
 import http.client
 import os
 import pathlib
@@ -26,6 +27,8 @@ from one_machine_test import OTHER, OneMachine
 USER = "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
 PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
 SHARE_LINK = f"https://cloud.example.net/s/{SECRET}"
+LINK_SECRET = "5" * 32
+LINK_HASH = hashlib.md5(LINK_SECRET.encode()).hexdigest()
 TCP_PORT = 5000
 NO_RESPONSE = 0
 """The status of a connection that was closed."""
@@ -50,7 +53,8 @@ def refusal_of(guard: str, kind: str) -> str:
         "client certificate requires TLS": guard == "client-ca" and kind in TWINS,
         guard: ((guard == "client-ca" and kind in ("path", *FOLDERS[1:])) or
                 (kind == "tcp" and guard not in ("allow", "deny")) or
-                (ENGINE == "caddy" and guard == "rate-limit")),
+                (ENGINE == "caddy" and guard == "rate-limit") or
+                (ENGINE != "nginx" and guard == "share")),
         ENGINE: ((ENGINE == "haproxy" and kind in (*FOLDERS, "socket")) or
                  (ENGINE == "caddy" and kind == "tcp"))}
     return "|".join(word for word, applies in reasons.items() if applies)
@@ -229,6 +233,8 @@ class GuardMatrix(OneMachine):
                   "basic-auth": Guard(USER, (401,), PASSWORD),
                   "forward-auth": Guard("sso" + login.PATH, (302,), {"Cookie": "session=ann"}),
                   "client-ca": Guard(identity[0], (403, NO_RESPONSE), identity=identity),
+                  "share": Guard(f"gran:{LINK_HASH}", (403,),
+                                 {"Scrimplb-Key": LINK_HASH[:8] + LINK_SECRET}),
                   "rate-limit": Guard("1/m", (429,))}
         self.assertCountEqual(guard_keys(), guards, "each guard needs a sample")
         rows = {key: Row(self, key, guard) for key, guard in guards.items()}
