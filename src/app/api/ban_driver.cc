@@ -32,7 +32,7 @@ Json ban_response(bool is_done, const std::string& sentence) {
 
 Result<std::string> ban_outcome(const std::string& balancer, const Json* body) {
     if (body == nullptr) return fail(printable(balancer) + " does not respond");
-    const std::string detail = printable_message(string_at(*body, "detail"));
+    std::string detail = printable_message(string_at(*body, "detail"));
     if (!flag_at(*body, "done")) return fail(printable(balancer) + ": " + detail);
     return detail;
 }
@@ -111,13 +111,15 @@ std::string BanDriver::late_balancers_note() const {
     const std::vector<std::string> keepers = ban_keepers();
     std::string note;
     for (const auto& [name, answers] : parts_.balancers.all()) {
-        if (std::ranges::count(keepers, name) == 0)
+        if (std::ranges::count(keepers, name) == 0) {
             note +=
                 fmt::format(" {} applies this only after it has been upgraded.", printable(name));
+        }
     }
-    for (const admin::OfflineRow& each : parts_.absent_balancers())
+    for (const admin::OfflineRow& each : parts_.absent_balancers()) {
         note +=
             fmt::format(" {} is offline, and applies this when it is back.", printable(each.name));
+    }
     return note;
 }
 

@@ -34,9 +34,10 @@ Result<SharedSite> SharedSite::find(const service::Site& site, const MachineFact
     found.site_ = site;
     found.label_ = service::site_text(application, domain, path);
     found.is_root_ = path.empty();
-    if (!has_requests(application))
+    if (!has_requests(application)) {
         return fail(found.label_ +
                     " cannot have links, because the balancer sees no HTTP requests");
+    }
     std::size_t longest = 0;
     for (const service::Application& each :
          service::effective_applications({application}, facts.changes)) {

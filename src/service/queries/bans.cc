@@ -224,9 +224,10 @@ void BanPace::handle_applied(Instant now) {
         std::clamp<std::int64_t>((now - next_allowed_) / ban_pause_recovery, 0, recent_);
     recent_ = std::min(recent_ - static_cast<int>(recovered) + 1, counted_ban_reloads_max);
     next_allowed_ = now;
-    if (recent_ >= immediate_ban_reloads)
+    if (recent_ >= immediate_ban_reloads) {
         next_allowed_ +=
             std::min(ban_pause_min * (1 << (recent_ - immediate_ban_reloads)), ban_pause_max);
+    }
 }
 
 }  // namespace scrimp::service

@@ -28,9 +28,10 @@ TEST(BanList, ends_a_ban_at_its_time) {
 TEST(BanList, changes_nothing_if_one_address_is_refused) {
     BanList list;
     for (const char* refused :
-         {"192.0.2.9", "192.0.0.0/8", "::ffff:192.0.2.9", "example.com", "all"})
+         {"192.0.2.9", "192.0.0.0/8", "::ffff:192.0.2.9", "example.com", "all"}) {
         EXPECT_FALSE(run_ban(list, first_ban_at, {.networks = {"203.0.113.7", refused}}))
             << refused;
+    }
     EXPECT_EQ(list.revision(), 0U);
 }
 

@@ -82,9 +82,10 @@ bool are_disjoint(const Options& a, const Options& b) {
     if (!a.basic_auth.empty() && !b.basic_auth.empty()) {
         return std::ranges::find_first_of(a.basic_auth, b.basic_auth) == a.basic_auth.end();
     }
-    if (has_links(a) && has_links(b))
+    if (has_links(a) && has_links(b)) {
         return std::ranges::find_first_of(a.share.value(), b.share.value()) ==
                a.share.value().end();
+    }
     if (a.allow.empty() || b.allow.empty()) return false;
     Options merged = a;
     merge_guards(merged, std::vector{&a, &b});
