@@ -40,6 +40,7 @@ TEST(LocalNetworks, never_include_the_neighbors_of_a_rented_server) {
 
 TEST(LocalNetworks, an_unknown_one_does_not_open_the_site) {
     const Application site{.name = Name::parse("nas").value(),
+                           .domains = {},
                            .options = SharedOptions(Options{.allow = {lan_network}})};
     const RoutingTable table = with_lan_resolved({.routes = {{site, {}}}});
     EXPECT_FALSE(uses_lan(table));
