@@ -4,8 +4,8 @@ To add a feature, write a subclass with the decorator @feature.
 """
 
 import dataclasses
+import hashlib
 import pathlib
-import re
 import shutil
 import tempfile
 
@@ -20,6 +20,8 @@ from ..wait import wait_until
 
 LIMIT = 20
 _SECOND_PORT_OFFSET, _NEW_PORT_OFFSET = 100, 200
+_LINK_SECRET = "5" * 32
+_LINK_HASH = hashlib.md5(_LINK_SECRET.encode()).hexdigest()
 
 
 class Feature:
@@ -195,18 +197,16 @@ class GuardedPath(Feature):
 
 @feature
 class Link(Feature):
-    site = Site("link", 8013, ("b1", "b2"))
+    site = Site("link", 8013, ("b1", "b2"), link_key=_LINK_HASH[:8] + _LINK_SECRET)
     options = ("share",)
 
     def set_up(self) -> None:
         super().set_up()
-        printed = self.machine.run(f"scrimplb share {self.site.domain} gran --make-private")
-        self.key, = re.findall(r"Scrimplb-Key: (\w+)", printed)
+        self.machine.run(f"scrimplb set {self.site.domain} share gran:{_LINK_HASH};"
+                         f"scrimplb share {self.site.domain} guest")
 
     def visitors(self, visitors: Visitors) -> list[Visitor]:
-        holders = [dataclasses.replace(each, cookie=f"scrimplb_share={self.key}.")
-                   for each in super().visitors(visitors)]
-        return [*holders, Visitor(self.site, is_stranger=True)]
+        return [*super().visitors(visitors), Visitor(self.site, is_stranger=True)]
 
 
 @feature

@@ -160,6 +160,8 @@ class Visitors:
                  *([_credentials(str(random.random()))] if visitor.guesses else []),
                  *([f"Content-Length: {visitor.form_bytes}"] if visitor.form_bytes else []),
                  *([f"Cookie: {visitor.cookie}"] if visitor.cookie else []),
+                 *([f"Scrimplb-Key: {site.link_key}"]
+                   if site.link_key and not visitor.is_stranger else []),
                  *([f"User-Agent: {visitor.agent}"] if visitor.agent else []),
                  *(_UPGRADE if visitor.listens_to else []), "", ""]
         with contextlib.ExitStack() as stack:

@@ -45,6 +45,8 @@ class Site:
     guarded_path: str = ""
     tcp_port: int = 0
     """The balancer's port, if it forwards the site as TCP."""
+    link_key: str = ""
+    """Every visitor but a stranger sends this key of a link."""
 
     @property
     def listen_port(self) -> int:
