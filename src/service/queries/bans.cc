@@ -53,6 +53,23 @@ Result<void> check_unprotected(std::span<const Network> networks,
     return {};
 }
 
+/// Halves the network until each part is either protected, or free of protected addresses.
+void add_unprotected(const Network& network, std::span<const ProtectedNetwork> protected_networks,
+                     std::vector<Network>& parts) {
+    bool overlaps = false;
+    for (const auto& [other, role] : protected_networks) {
+        if (!networks_overlap(network, other)) continue;
+        if (other.prefix <= network.prefix) return;
+        overlaps = true;
+    }
+    if (!overlaps) return parts.push_back(network);
+    const auto bit = static_cast<std::size_t>(network.prefix) + (network.base.is_ipv4() ? 96U : 0U);
+    Endpoint upper = network.base;
+    upper.ip.at(bit / 8) |= static_cast<std::uint8_t>(0x80U >> (bit % 8));
+    for (const Endpoint& base : {network.base, upper})
+        add_unprotected(network_of(base, network.prefix + 1), protected_networks, parts);
+}
+
 }  // namespace
 
 void visit_fields(StructFields& json, Ban& ban) {
@@ -93,10 +110,8 @@ Result<Network> parse_banned_network(const std::string& typed) {
 std::vector<Network> banned_networks(std::span<const Ban> in_force,
                                      std::span<const ProtectedNetwork> protected_networks) {
     std::vector<Network> networks;
-    for (const Ban& each : in_force) {
-        if (check_unprotected({&each.network, 1}, protected_networks))
-            networks.push_back(each.network);
-    }
+    for (const Ban& each : in_force) add_unprotected(each.network, protected_networks, networks);
+    sort_and_deduplicate(networks);
     return networks;
 }
 

@@ -71,8 +71,8 @@ struct ProtectedNetwork {
     std::string role;  ///< For example "a trusted proxy".
 };
 
-/// Returns the networks that the proxy must reject. A ban does not apply to a network that has
-/// become protected since, or that only this balancer protects.
+/// Returns the networks that the proxy must reject. They omit the addresses that have become
+/// protected since a ban, or that only this balancer protects. The rest of that ban still applies.
 [[nodiscard]] std::vector<Network> banned_networks(
     std::span<const Ban> in_force, std::span<const ProtectedNetwork> protected_networks);
 /// Returns a table of the bans for people.

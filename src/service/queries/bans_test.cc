@@ -1,5 +1,7 @@
 #include "service/queries/bans.h"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 #include "text/json_writer.h"
@@ -67,6 +69,20 @@ TEST(BanList, is_limited_and_makes_room_by_dropping_ended_bans) {
         EXPECT_EQ(list.in_force(now).size(), bans_max);
         EXPECT_LE(list.changed_after(0).size(), ban_records_max);
     }
+}
+
+TEST(BannedNetworks, omit_only_the_addresses_that_have_become_protected) {
+    const auto network = [](const char* text) { return parse_network(text).value(); };
+    const std::vector<Ban> bans{{.network = network("203.0.113.0/30")},
+                                {.network = network("2001:db8::/126")},
+                                {.network = network("192.0.2.9/32")}};
+    const std::vector<ProtectedNetwork> members{{network("203.0.113.2/32"), "a member"},
+                                                {network("2001:db8::1/128"), "a member"},
+                                                {network("192.0.2.0/24"), "a proxy"}};
+    std::vector expected{network("203.0.113.0/31"), network("203.0.113.3/32"),
+                         network("2001:db8::/128"), network("2001:db8::2/127")};
+    std::ranges::sort(expected);
+    EXPECT_EQ(banned_networks(bans, members), expected);
 }
 
 TEST(BanPace, allows_few_reloads_in_a_burst_and_recovers) {
