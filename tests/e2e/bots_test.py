@@ -125,6 +125,9 @@ class Bans(LinkCase):
                                 ("127.0.0.1", "this balancer"), (OFFICE, "a trusted proxy")):
             self.assertIn(reason, proxied.must("ban", "203.0.113.9", address, status=FAILED))
         self.assertIn("No address is banned", b1.must("ban"))
+        many = [f"198.18.0.{each}" for each in range(70)]
+        self.assertIn("does apply to the addresses before 198.18.0.64",
+                      b1.must("ban", *many, b1.address, status=FAILED))
         proxied.must("ban", "203.0.113.0/24")
         self.assertIn("would stay banned", b1.must("unban", "203.0.113.9", status=FAILED))
         self.assertEqual([proxied.get(source=OFFICE, headers={"X-Forwarded-For": each}).status

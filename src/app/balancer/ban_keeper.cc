@@ -53,8 +53,7 @@ Result<std::string> BanKeeper::change(const service::BanRequest& request) {
     if (!unsupported_proxy_.empty() && !request.lifts) {
         return fail(fmt::format(
             "bans need {}, and this balancer uses {}. For a single site, run `scrimplb set SITE "
-            "deny "
-            "--add ADDRESS`",
+            "deny --add ADDRESS`",
             proxy::generator_names([](const proxy::Generator& each) { return each.applies_bans; }),
             unsupported_proxy_));
     }

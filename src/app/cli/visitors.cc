@@ -100,8 +100,11 @@ int run_ban(const VisitorArguments& arguments, const std::string& path) {
             body["addresses"].push_back(addresses[i]);
         if (const auto seconds = arguments.request.lifetime / std::chrono::seconds{1}; seconds > 0)
             body["for"] = std::to_string(seconds) + "s";
-        if (const int status = act_and_print(arguments.admin, path, body); status != 0)
-            return status;
+        const int status = act_and_print(arguments.admin, path, body);
+        if (status == 0) continue;
+        if (at == 0) return status;
+        return report_error("the change does apply to the addresses before " + addresses[at],
+                            status);
     }
     return 0;
 }
