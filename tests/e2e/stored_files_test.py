@@ -160,6 +160,7 @@ class LostGuards(RevokedCase):
         for _ in range(2):
             self.wait_rolled_out()
             self.assertEqual(self.admitted(), [])
+            self.assertIn("0 of 1 site up", self.lb.verb("status").stdout)
             self.lb.stop()
             self.lb.start()
         self.wait_rolled_out()

@@ -98,6 +98,7 @@ struct RouteRow {
     std::uint32_t concurrency_limit = 0;  ///< 0 if it has none.
     bool has_cache = false;               ///< The running proxy caches one of its places.
     bool awaits_failback = false;         ///< Its standby may have newer data.
+    bool has_lost_guards = false;         ///< It rejects all clients until the loss is accepted.
     service::SiteVerdict verdict{};       ///< It refers to `upstreams`.
 };
 

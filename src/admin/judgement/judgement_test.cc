@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/planned_rows_test.h"
+#include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/tunnel.h"
 #include "problems/proxy_kinds.h"
 
@@ -41,6 +43,23 @@ TEST(UndeliveredChange, is_attributed_to_the_tunnel_if_that_does_not_reach_the_b
 
     situation.delivery = {{&problems::balancer_silent, "near", "near does not respond."}};
     EXPECT_EQ(judge(situation).problems.size(), 2U);
+}
+
+TEST(LostGuards, make_the_closed_sites_down_with_one_problem) {
+    RoutesView view;
+    for (const std::string name : {"blog", "shop"}) {
+        RouteRow& route = view.routes.emplace_back();
+        route.application = name;
+        route.domains = {name + ".example"};
+        route.upstreams = {{.member_name = "b1"}};
+        route.has_lost_guards = name == "shop";
+    }
+    Situation situation{.is_known = true, .alive = 2, .routes = &view, .balancers = 1};
+    situation.reported = {lost_guards_problem({"shop.example"}, false)};
+    const Judgement judgement = judge_rows(situation);
+    EXPECT_EQ(headline_of(judgement), "1 of 2 sites up");
+    ASSERT_EQ(judgement.problems.size(), 1U);
+    EXPECT_EQ(judgement.sites.at(1).problem, judgement.problems[0].problem);
 }
 
 TEST(TwoTargets, are_one_site_on_their_backend) {

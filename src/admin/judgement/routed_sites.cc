@@ -21,6 +21,7 @@
 #include "admin/judgement/visitors.h"
 #include "problems/certificate_kinds.h"
 #include "problems/cluster_kinds.h"
+#include "problems/node_kinds.h"
 #include "problems/site_kinds.h"
 
 namespace scrimp::admin {
@@ -77,6 +78,13 @@ Problem expired_certificate_problem(const Situation& situation, const RouteRow& 
                         typed_domain(domain)),
             route.certificate_gap ? route.certificate_gap.text()
                                   : "Renew it. The log of your ACME client shows why that failed."};
+}
+
+/// Prefers the balancer's own report, which names all sites that the loss has closed.
+Problem reported_loss_of_guards(const Situation& situation) {
+    const auto found =
+        std::ranges::find(situation.reported, &problems::guards_lost, &Problem::kind);
+    return found == situation.reported.end() ? lost_guards_problem({}, false) : *found;
 }
 
 /// Judges a route that has traffic. The most serious problem counts.
@@ -164,6 +172,8 @@ Site judge_route(const Situation& situation, const RouteRow& route, const LeftOu
                  situation.proxy_failure.value_or(silent_proxy_problem(situation.proxy)));
     } else if (rollout != nullptr && !route.is_in_proxy) {
         site.set(SiteState::Down, unserved_problem(situation.proxy, *rollout));
+    } else if (route.has_lost_guards) {
+        site.set(SiteState::Down, reported_loss_of_guards(situation));
     } else {
         judge_served(site, situation, route);
         if (!site.problem.is(problems::certificate_expired)) describe_cache(site, situation.now);

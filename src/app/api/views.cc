@@ -316,6 +316,8 @@ admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) con
         const service::Application& application = site.application();
         admin::RouteRow& route = view.routes.emplace_back(route_row(application));
         route.verdict = site.verdict;
+        route.has_lost_guards =
+            site.guard_reason == service::GuardReason::RecordLost && rollout.pinned.empty();
         route.options = options_text(application);
         route.passes_tls = service::passes_tls(application);
         route.is_plain = service::is_plain(application, http_port);
