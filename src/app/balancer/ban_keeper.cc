@@ -1,6 +1,7 @@
 #include "app/balancer/ban_keeper.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <utility>
 
@@ -15,13 +16,6 @@
 #include "text/json_writer.h"
 
 namespace scrimp::app {
-namespace {
-
-constexpr Duration ban_save_pause = std::chrono::seconds{1};
-/// The wall clock may jump, and a member may move to a banned address.
-constexpr std::int64_t ban_review_seconds = 60;
-
-}  // namespace
 
 BanKeeper::BanKeeper(boost::asio::io_context& loop, runtime::FileThread& files,
                      const Config& config, RegistryDriver& routes)
@@ -69,14 +63,13 @@ void BanKeeper::merge(std::span<const service::Ban> bans) {
 }
 
 Duration BanKeeper::delay() const {
-    return applied_revision_ == list_.revision() ? Duration()
-                                                 : pace_.next_allowed() - runtime::now();
+    return schedule_.delay(runtime::now(), list_.revision());
 }
 
 void BanKeeper::save() {
-    if (std::exchange(saved_revision_, list_.revision()) == list_.revision() || path_.empty())
-        return;
-    next_save_ = runtime::now() + ban_save_pause;
+    if (schedule_.save_at(list_.revision()) == never) return;
+    schedule_.handle_saved(runtime::now(), list_.revision());
+    if (path_.empty()) return;
     const service::BanRecords records{.bans = list_.changed_after(0)};
     files_.writes().replace(path_, json_text(struct_json(records, {{"version", 1}})) + "\n");
 }
@@ -103,31 +96,24 @@ void BanKeeper::load() {
         runtime::load_stored<service::BanRecords>(runtime::state::bans, path_, parse);
     if (stored.is_protected()) path_.clear();
     if (stored.value) list_.merge(runtime::unix_seconds(), stored.value->bans);
-    saved_revision_ = list_.revision();
+    schedule_ = service::BanSchedule(list_.revision());
 }
 
 void BanKeeper::update_table(Instant now) {
-    applied_revision_ = list_.revision();
     const std::int64_t unix_now = runtime::unix_seconds();
     const std::vector<service::Ban> bans = list_.in_force(unix_now);
-    std::int64_t seconds = ban_review_seconds;
-    for (const service::Ban& each : bans) {
-        if (each.expires != 0) seconds = std::min(seconds, each.expires - unix_now);
-    }
-    next_review_ = bans.empty() ? never : now + std::chrono::seconds{seconds};
+    schedule_.handle_updated(now, unix_now, list_.revision(), bans);
     if (unsupported_proxy_.empty() &&
-        routes_.set_bans(service::banned_networks(bans, protected_networks())))
-        pace_.handle_applied(now);
+        routes_.set_bans(service::banned_networks(bans, protected_networks()))) {
+        schedule_.handle_reload(now);
+    }
 }
 
 void BanKeeper::run_due(Instant now) {
-    const auto update_at = [&] {
-        return std::max(pace_.next_allowed(),
-                        applied_revision_ == list_.revision() ? next_review_ : now);
-    };
-    if (now >= next_save_) save();
-    if (now >= update_at()) update_table(now);
-    timer_.arm(std::min(update_at(), saved_revision_ == list_.revision() ? never : next_save_));
+    const std::uint64_t revision = list_.revision();
+    if (now >= schedule_.save_at(revision)) save();
+    if (now >= schedule_.update_at(revision)) update_table(now);
+    timer_.arm(std::min(schedule_.save_at(revision), schedule_.update_at(revision)));
 }
 
 }  // namespace scrimp::app

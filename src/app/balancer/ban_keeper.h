@@ -1,7 +1,6 @@
-// Stores a balancer's bans, and puts them into its routing table at a limited pace.
+// Stores a balancer's bans, and puts them into its routing table when service::BanSchedule says so.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
@@ -45,11 +44,7 @@ class BanKeeper {
     std::vector<service::ProtectedNetwork> proxies_;
     std::function<std::vector<service::ProtectedNetwork>()> members_;
     service::BanList list_;
-    service::BanPace pace_;
-    std::uint64_t applied_revision_ = 0;
-    std::uint64_t saved_revision_ = 0;
-    Instant next_save_{};
-    Instant next_review_ = never;
+    service::BanSchedule schedule_;
     runtime::DeadlineTimer timer_;
 };
 

@@ -29,6 +29,10 @@ constexpr Duration ban_pause_max = std::chrono::minutes{1};
 constexpr Duration ban_pause_recovery = std::chrono::seconds{30};
 constexpr int counted_ban_reloads_max = immediate_ban_reloads + 6;
 
+constexpr Duration ban_save_pause = std::chrono::seconds{1};
+/// The wall clock may jump, and a member may move to a banned address.
+constexpr std::int64_t ban_review_seconds = 60;
+
 bool networks_overlap(const Network& a, const Network& b) {
     return a.contains(b.base) || b.contains(a.base);
 }
@@ -243,6 +247,35 @@ void BanPace::handle_applied(Instant now) {
         next_allowed_ +=
             std::min(ban_pause_min * (1 << (recent_ - immediate_ban_reloads)), ban_pause_max);
     }
+}
+
+Instant BanSchedule::save_at(std::uint64_t revision) const {
+    return revision == saved_revision_ ? never : next_save_;
+}
+
+Instant BanSchedule::update_at(std::uint64_t revision) const {
+    return revision == applied_revision_ ? std::max(pace_.next_allowed(), next_review_)
+                                         : pace_.next_allowed();
+}
+
+Duration BanSchedule::delay(Instant now, std::uint64_t revision) const {
+    return revision == applied_revision_ ? Duration()
+                                         : std::max(pace_.next_allowed() - now, Duration());
+}
+
+void BanSchedule::handle_saved(Instant now, std::uint64_t revision) {
+    saved_revision_ = revision;
+    next_save_ = now + ban_save_pause;
+}
+
+void BanSchedule::handle_updated(Instant now, std::int64_t unix_now, std::uint64_t revision,
+                                 std::span<const Ban> in_force) {
+    applied_revision_ = revision;
+    std::int64_t seconds = ban_review_seconds;
+    for (const Ban& each : in_force) {
+        if (each.expires != 0) seconds = std::min(seconds, each.expires - unix_now);
+    }
+    next_review_ = in_force.empty() ? never : now + std::chrono::seconds{seconds};
 }
 
 }  // namespace scrimp::service

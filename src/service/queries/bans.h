@@ -125,4 +125,31 @@ class BanPace {
     int recent_ = 0;
 };
 
+/// Decides when a balancer stores its bans, and when it puts them into its routing table. Each
+/// `revision` is the current BanList::revision().
+class BanSchedule {
+  public:
+    explicit BanSchedule(std::uint64_t stored_revision = 0) : saved_revision_(stored_revision) {}
+
+    /// Returns `never` if all changes are stored.
+    [[nodiscard]] Instant save_at(std::uint64_t revision) const;
+    [[nodiscard]] Instant update_at(std::uint64_t revision) const;
+    /// Returns how long the latest change must wait for its reload.
+    [[nodiscard]] Duration delay(Instant now, std::uint64_t revision) const;
+
+    void handle_saved(Instant now, std::uint64_t revision);
+    /// Call when the table contains the bans `in_force`.
+    void handle_updated(Instant now, std::int64_t unix_now, std::uint64_t revision,
+                        std::span<const Ban> in_force);
+    /// Call if an update has changed the table, which reloads the proxy.
+    void handle_reload(Instant now) { pace_.handle_applied(now); }
+
+  private:
+    BanPace pace_;
+    std::uint64_t saved_revision_;
+    std::uint64_t applied_revision_ = 0;
+    Instant next_save_{};
+    Instant next_review_ = never;
+};
+
 }  // namespace scrimp::service

@@ -99,5 +99,43 @@ TEST(BanPace, allows_few_reloads_in_a_burst_and_recovers) {
     EXPECT_EQ(pace.next_allowed(), start + 20min);
 }
 
+TEST(BanSchedule, stores_the_first_change_at_once_and_a_burst_every_second) {
+    const Instant now = Instant() + 1h;
+    BanSchedule schedule(7);
+    EXPECT_EQ(schedule.save_at(7), never);
+    EXPECT_LE(schedule.save_at(8), now);
+    schedule.handle_saved(now, 8);
+    EXPECT_EQ(schedule.save_at(8), never);
+    EXPECT_EQ(schedule.save_at(9), now + 1s);
+}
+
+TEST(BanSchedule, reviews_the_table_when_a_ban_ends_and_at_least_every_minute) {
+    const Instant now = Instant() + 1h;
+    const auto review_of = [now](const std::vector<Ban>& bans) {
+        BanSchedule schedule;
+        schedule.handle_updated(now, first_ban_at, 1, bans);
+        EXPECT_LE(schedule.update_at(2), now);
+        return schedule.update_at(1);
+    };
+    EXPECT_EQ(review_of({}), never);
+    EXPECT_EQ(review_of({Ban(), {.expires = first_ban_at + ban_day}}), now + 1min);
+    EXPECT_EQ(review_of({Ban(), {.expires = first_ban_at + 5}}), now + 5s);
+}
+
+TEST(BanSchedule, delays_a_change_and_an_expiry_after_many_reloads) {
+    const Instant now = Instant() + 1h;
+    const std::vector<Ban> bans{{.expires = first_ban_at + 1}};
+    BanSchedule schedule;
+    for (std::uint64_t revision = 1; revision <= 4; ++revision) {
+        EXPECT_EQ(schedule.delay(now, revision), 0s);
+        schedule.handle_updated(now, first_ban_at, revision, bans);
+        schedule.handle_reload(now);
+    }
+    EXPECT_EQ(schedule.delay(now, 4), 0s);
+    EXPECT_EQ(schedule.delay(now, 5), 2s);
+    EXPECT_EQ(schedule.update_at(4), now + 2s);
+    EXPECT_EQ(schedule.update_at(5), now + 2s);
+}
+
 }  // namespace
 }  // namespace scrimp::service
