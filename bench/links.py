@@ -42,9 +42,11 @@ class Variant:
             application("photos", cluster.nginx.https_port, port, [HOST]) | options]}
         cluster.start_balancer()
         wait_until(lambda: cluster.get(HOST, headers=self.headers).status == 200, 60, "a response")
-        if bans:
+        addresses = [f"198.18.{each // 250}.{each % 250}" for each in range(bans)]
+        for first in range(0, bans, 1000):
             scrimplb("ban", "--socket", cluster.balancer.admin_socket,
-                     *(f"198.18.{each // 250}.{each % 250}" for each in range(bans)), seconds=120)
+                     *addresses[first:first + 1000], seconds=120)
+        if bans:
             wait_until(lambda: cluster.nginx.text().count("198.18.") == bans, 120, "all are banned")
         cluster.wait_quiet()
         self.microseconds: list[float] = []

@@ -15,6 +15,7 @@ from harness.process import run
 from harness.wait import wait_until
 from links_test import LinkCase
 
+USAGE = 2
 CHROME = ("Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) "
           "Chrome/131.0.0.0 Mobile Safari/537.36")
 BROWSERS = (CHROME, "Mozilla/5.0 (X11; Linux x86_64; rv:133.0) Gecko/20100101 Firefox/133.0",
@@ -117,6 +118,13 @@ class Bans(LinkCase):
             lb.wait_answer(200)
             lb.wait_answer(403, source=OFFICE)
 
+    def test_a_balancer_whose_proxy_is_down_passes_a_ban_on(self):
+        second = self.start_balancer("lb2")
+        self.serve()
+        self.lb.proxy.stop()
+        self.assertIn("lb1: the change is stored", self.lb.must("ban", OFFICE, status=FAILED))
+        self.assertEqual(second.get(source=OFFICE).status, 403)
+
     def test_proxies_and_members_cannot_be_banned(self):
         b1 = self.serve()
         proxied = self.start_balancer("lb2", trusted_proxies=[OFFICE])
@@ -124,10 +132,10 @@ class Bans(LinkCase):
         for address, reason in ((b1.address, "member b1"), ("10.0.0.0/8", "includes"),
                                 ("127.0.0.1", "this balancer"), (OFFICE, "a trusted proxy")):
             self.assertIn(reason, proxied.must("ban", "203.0.113.9", address, status=FAILED))
+        many = [f"2001:1db8:aaaa:bbbb:cccc:dddd:eeee:{each}" for each in range(1000, 2000)]
+        self.assertIn("member b1", b1.must("ban", *many[1:], b1.address, status=FAILED))
+        self.assertIn("at most 1000", b1.must("ban", *many, "203.0.113.9", status=USAGE))
         self.assertIn("No address is banned", b1.must("ban"))
-        many = [f"198.18.0.{each}" for each in range(70)]
-        self.assertIn("does apply to the addresses before 198.18.0.64",
-                      b1.must("ban", *many, b1.address, status=FAILED))
         proxied.must("ban", "203.0.113.0/24")
         self.assertIn("would stay banned", b1.must("unban", "203.0.113.9", status=FAILED))
         self.assertEqual([proxied.get(source=OFFICE, headers={"X-Forwarded-For": each}).status

@@ -26,15 +26,25 @@ constexpr Duration ban_fetch_interval = std::chrono::minutes{1};
 constexpr const char* no_ban_keeper =
     "This node is not connected to a balancer that knows bans. Run `scrimplb status` to see why.";
 
-Json ban_response(bool is_done, const std::string& sentence) {
-    return {{"done", is_done}, {"detail", sentence}};
+Json ban_rejection(const std::string& sentence) {
+    return struct_json(service::BanResponse{.detail = sentence});
 }
 
-Result<std::string> ban_outcome(const std::string& balancer, const Json* body) {
-    if (body == nullptr) return fail(printable(balancer) + " does not respond");
-    std::string detail = printable_message(string_at(*body, "detail"));
-    if (!flag_at(*body, "done")) return fail(printable(balancer) + ": " + detail);
-    return detail;
+Json stored_ban_response(bool is_done, const std::string& sentence) {
+    return struct_json(service::BanResponse{true, is_done, sentence});
+}
+
+std::string with_full_stop(const std::string& sentence) {
+    return sentence.ends_with('.') ? sentence : sentence + ".";
+}
+
+/// The sentence of a failure names the balancer.
+service::BanResponse read_ban_response(const std::string& balancer, const Json* body) {
+    auto response = read_answer<service::BanResponse>(body);
+    if (!response) return {.detail = printable(balancer) + " does not respond"};
+    response->detail =
+        (response->is_done ? "" : printable(balancer) + ": ") + printable_message(response->detail);
+    return *std::move(response);
 }
 
 }  // namespace
@@ -147,7 +157,7 @@ void BanDriver::handle_listing(const admin::Request& request, const Reply& reply
 
 void BanDriver::handle_command(const admin::Request& request, const Reply& reply, bool lifts) {
     service::BanRequest change{.lifts = lifts, .at = runtime::unix_seconds()};
-    const Result<void> read = read_body(request.body, [&change](Fields& fields) {
+    const auto read_fields = [&change](Fields& fields) {
         change.networks = fields.texts("addresses").value_or(std::vector<std::string>());
         if (change.networks.empty())
             fields.refuse("addresses", "must list an IP address or network");
@@ -155,24 +165,26 @@ void BanDriver::handle_command(const admin::Request& request, const Reply& reply
         const auto lifetime =
             fields.duration("for", std::chrono::seconds{1}, service::ban_duration_max);
         change.seconds = lifetime.value_or(Duration()) / std::chrono::seconds{1};
-    });
+    };
+    const Result<void> read = read_body(request.body, read_fields, runtime::http_body_bytes_max);
     if (!read) return reply->send(admin::problem(400, read.error().message));
     const std::vector<std::string> keepers = ban_keepers();
     if (keepers.empty()) return AdminProgress(reply).finish(false, no_ban_keeper);
     const Json body = struct_json(change);
     const auto spread = [this, reply, keepers, body](const Json* first) {
-        const Result<std::string> outcome = ban_outcome(keepers.front(), first);
-        if (!outcome) return AdminProgress(reply).finish(false, outcome.error().message);
+        const service::BanResponse outcome = read_ban_response(keepers.front(), first);
+        if (!outcome.is_stored) return AdminProgress(reply).finish(false, outcome.detail);
         std::map<std::string, Json> others;
         for (const std::string& name : std::span(keepers).subspan(1)) others[name] = body;
         const auto failures = std::make_shared<std::string>();
         const auto take = [failures](const std::string& name, const Json* response) {
-            if (const auto each = ban_outcome(name, response); !each)
-                *failures += fmt::format(" But {}.", each.error().message);
+            if (const auto each = read_ban_response(name, response); !each.is_done)
+                *failures += " But " + with_full_stop(each.detail);
         };
-        const auto finish = [this, reply, failures, sentence = *outcome] {
-            AdminProgress(reply).finish(failures->empty(),
-                                        sentence + "." + *failures + late_balancers_note());
+        const auto finish = [this, reply, failures, outcome] {
+            AdminProgress(reply).finish(
+                outcome.is_done && failures->empty(),
+                with_full_stop(outcome.detail) + *failures + late_balancers_note());
         };
         parts_.calls.call_all(others, ban_change_topic, take, finish, ban_change_timeout);
     };
@@ -184,15 +196,15 @@ void BanDriver::handle_change_call(const std::string& from, const Json& body,
     const auto request = read_struct<service::BanRequest>(body);
     if (!request) return;
     if (!is_trusted(from)) {
-        return reply(ban_response(false,
-                                  "that node may not serve every site, so it cannot change "
-                                  "bans. Run the command on the balancer"));
+        return reply(
+            ban_rejection("that node may not serve every site, so it cannot change "
+                          "bans. Run the command on the balancer"));
     }
     Balancer& balancer = *parts_.sources.balancer;
     const Result<std::string> outcome = balancer.bans().change(*request);
-    if (!outcome) return reply(ban_response(false, outcome.error().message));
+    if (!outcome) return reply(ban_rejection(outcome.error().message));
     if (const Duration delay = balancer.bans().delay(); delay > Duration()) {
-        return reply(ban_response(
+        return reply(stored_ban_response(
             true, fmt::format("{}. Because of many recent changes, this takes effect in {} s",
                               *outcome, std::chrono::ceil<std::chrono::seconds>(delay).count())));
     }
@@ -200,8 +212,8 @@ void BanDriver::handle_change_call(const std::string& from, const Json& body,
         [reply, sentence = *outcome](const service::Delivery& delivery) {
             // A refusal concerns an application, and the bans apply without it.
             if (delivery.is_served() || delivery.state == service::Delivery::State::Refused)
-                return reply(ban_response(true, sentence));
-            reply(ban_response(
+                return reply(stored_ban_response(true, sentence));
+            reply(stored_ban_response(
                 false, "the change is stored, but not in effect. " + delivery.problem.text()));
         });
 }

@@ -1,7 +1,8 @@
 // GET /v1/bans, POST /v1/ban and POST /v1/unban on any node, and the calls between the balancers.
 //
-// A change goes to one balancer first, which may refuse it, and then to the others. Balancers also
-// fetch each other's records, so one that has missed a change catches up.
+// A change goes to one balancer first, which may reject it. Once that balancer has stored the
+// change, it goes to the others. Balancers also fetch each other's records, so one that has missed
+// a change catches up.
 #pragma once
 
 #include <functional>

@@ -252,9 +252,9 @@ std::shared_ptr<runtime::HttpReply> AnswerCounts::watch(
     return std::make_shared<WatchedReply>(std::move(reply), counts_);
 }
 
-Result<void> read_body(const std::string& body, const std::function<void(Fields&)>& read) {
-    const Result<Json> json =
-        parse_json(body.empty() ? "{}" : body, {.bytes_max = admin_body_bytes_max});
+Result<void> read_body(const std::string& body, const std::function<void(Fields&)>& read,
+                       std::size_t bytes_max) {
+    const Result<Json> json = parse_json(body.empty() ? "{}" : body, {.bytes_max = bytes_max});
     if (!json) return tl::unexpected(json.error());
     if (!json->is_object()) return fail("the body must be an object");
     Mistakes mistakes;

@@ -129,7 +129,8 @@ inline constexpr std::size_t admin_body_bytes_max = 4096;
 /// `read` takes the keys that the action knows; any other key is refused. An empty body counts as
 /// an empty object. The error has one line for each mistake, with its key.
 [[nodiscard]] Result<void> read_body(const std::string& body,
-                                     const std::function<void(Fields&)>& read);
+                                     const std::function<void(Fields&)>& read,
+                                     std::size_t bytes_max = admin_body_bytes_max);
 
 // The token that requests over TCP need, and its file.
 //

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #include "app/cli/command_flags.h"
@@ -43,8 +44,6 @@ constexpr const char* unban_footer =
     "  scrimplb unban 203.0.113.7\n";
 
 constexpr Duration link_lifetime_max = std::chrono::days{3650};
-/// So many addresses fit into the body of one request.
-constexpr std::size_t addresses_per_request = 64;
 
 struct VisitorArguments {
     AdminOptions admin{};
@@ -90,23 +89,22 @@ int run_ban(const VisitorArguments& arguments, const std::string& path) {
     if (addresses.empty() && arguments.request.lifetime > Duration())
         return report_error("a new ban needs an address", exit_usage);
     if (addresses.empty()) return ask_and_print(arguments.admin, "/v1/bans");
+    if (addresses.size() > service::bans_per_command_max) {
+        return report_error(
+            fmt::format("one command takes at most {0} addresses. Nothing was changed. Divide a "
+                        "longer list with `xargs -n {0}`",
+                        service::bans_per_command_max),
+            exit_usage);
+    }
+    Json body;
     for (const std::string& each : addresses) {
-        if (const auto network = service::parse_banned_network(each); !network)
-            return report_error(network.error().message, exit_usage);
+        const Result<Network> network = service::parse_banned_network(each);
+        if (!network) return report_error(network.error().message, exit_usage);
+        body["addresses"].push_back(network->text());
     }
-    for (std::size_t at = 0; at < addresses.size(); at += addresses_per_request) {
-        Json body;
-        for (std::size_t i = at; i < std::min(at + addresses_per_request, addresses.size()); ++i)
-            body["addresses"].push_back(addresses[i]);
-        if (const auto seconds = arguments.request.lifetime / std::chrono::seconds{1}; seconds > 0)
-            body["for"] = std::to_string(seconds) + "s";
-        const int status = act_and_print(arguments.admin, path, body);
-        if (status == 0) continue;
-        if (at == 0) return status;
-        return report_error("the change does apply to the addresses before " + addresses[at],
-                            status);
-    }
-    return 0;
+    if (const auto seconds = arguments.request.lifetime / std::chrono::seconds{1}; seconds > 0)
+        body["for"] = std::to_string(seconds) + "s";
+    return act_and_print(arguments.admin, path, body);
 }
 
 void add_shared_site(CLI::App& verb, VisitorArguments& arguments) {

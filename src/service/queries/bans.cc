@@ -103,6 +103,12 @@ void visit_fields(StructFields& json, BanRequest& request) {
                request.seconds <= ban_duration_max / std::chrono::seconds{1});
 }
 
+void visit_fields(StructFields& json, BanResponse& response) {
+    json.required("stored", response.is_stored);
+    json.required("done", response.is_done);
+    json.required("detail", response.detail, any_text);
+}
+
 Result<Network> parse_banned_network(const std::string& typed) {
     return canonical::network(typed).and_then(read_text).and_then([&](const std::string& text) {
         if (text.find('/') != std::string::npos) return parse_network(text);

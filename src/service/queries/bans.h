@@ -23,6 +23,8 @@ namespace scrimp::service {
 /// A proxy needs about 0.5 kB for each banned IPv4 address, and 3 kB for each IPv6 address.
 inline constexpr std::size_t bans_max = 20'000;
 inline constexpr std::size_t ban_records_max = 2 * bans_max;
+/// So many networks fit into one HTTP request, which is applied completely or not at all.
+inline constexpr std::size_t bans_per_command_max = 1000;
 inline constexpr Duration ban_duration_max = std::chrono::days{3650};
 /// The first balancer_level that has bans.
 inline constexpr std::uint64_t bans_level = 10;
@@ -57,6 +59,14 @@ struct BanRequest {
     std::int64_t at = 0;
 };
 void visit_fields(StructFields& json, BanRequest& request);
+
+/// A balancer's response to a BanRequest.
+struct BanResponse {
+    bool is_stored = false;  ///< The balancer has accepted the change, so the others must get it.
+    bool is_done = false;    ///< The change is in effect, or only waits for its reload.
+    std::string detail{};    ///< A sentence for the user.
+};
+void visit_fields(StructFields& json, BanResponse& response);
 
 /// Reads an IP address or a network, as people type it.
 [[nodiscard]] Result<Network> parse_banned_network(const std::string& typed);
