@@ -250,6 +250,7 @@ class OlderBalancer(LinkCase):
         self.restart(old, SCRIMPLB)
         old.wait_answer(200, headers={HEADER: key})
         old.wait_answer(403, "blog.scrimp.test", source=OFFICE)
+        self.assertNotIn("no longer serves the site", old.node.log())
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ namespace {
 
 /// Explains why the claim's own guard does not apply alone. The result is empty if that is unknown.
 /// `sides` are two claims of its group, whose guards differ if any do.
-std::string dispute(const Claim& claim, const std::array<Claim, 2>& sides,
+std::string dispute(const Claim& claim, const RouteGroup& group, const std::array<Claim, 2>& sides,
                     std::span<const StandingGuard* const> standing, const RoutingPolicy& policy) {
     const Options& own = *claim.application->options;
     const auto text = [&](const Application& other, const std::string& member) {
@@ -29,6 +29,12 @@ std::string dispute(const Claim& claim, const std::array<Claim, 2>& sides,
     for (const StandingGuard* const& each : standing) {
         if (each->is_known && has_same_guard(own, *each->application->options)) continue;
         if (!each->is_gone) return text(*each->application, *each->member_name);
+        // The holder of an unreadable rule is only remembered from before an upgrade. Its next
+        // announcement replaces the rule.
+        const auto is_holder = [&](const Claim& other) {
+            return *other.member_name == *each->member_name;
+        };
+        if (!each->is_known && std::ranges::any_of(group.claims, is_holder)) continue;
         Options guard = *each->application->options;
         if (each->has_revoked_user) refuse_everybody(guard);
         const GuardFacts alone{.site = *claim.application, .standing = {&each, 1}};
@@ -63,7 +69,7 @@ void explain_guards(Planning& planning, const RouteGroup& group,
         }
         if (claim.only_guards || has_same_guard(*claim.application->options, *decision.options))
             continue;
-        const std::string reason = dispute(claim, sides, standing, planning.policy());
+        const std::string reason = dispute(claim, group, sides, standing, planning.policy());
         if (!reason.empty()) planning.refusals.add(*claim.member_name, name, reason, true);
     }
 }
