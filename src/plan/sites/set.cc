@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/sorted.h"
+#include "plan/sites/entry_drafts.h"
 #include "plan/sites/own_paths.h"
 #include "plan/sites/path_inheritance.h"
 #include "plan/sites/shared_options.h"
@@ -72,7 +73,8 @@ class SetPlanner {
                     return tl::unexpected(guarded.error());
             }
         }
-        for (const LocalApplication* const each : changed_) drop_borrowed_values(*each);
+        for (const LocalApplication* const each : drafts_.changed())
+            drafts_.drop_borrowed_values(*each, divided_keys_);
         for (FileEdit& edit : plan_.edits) {
             if (edit.action == FileEdit::Action::Update &&
                 facts_.files.at(edit.path).contents == edit.contents)
@@ -130,14 +132,14 @@ class SetPlanner {
     Result<void> resolve_edit() {
         if (!request_.edit) return {};
         const LocalApplication& local = *selection_.instances.front();
-        if (const Result<ApplicationEntry*> entry = entry_of(local); !entry)
+        if (const Result<ApplicationEntry*> entry = drafts_.entry_of(local); !entry)
             return tl::unexpected(entry.error());
         auto& [key, value] = *request_.options.begin();
         const std::string path = selection_.is_inner ? selection_.path : "";
-        const Result<ApplicationEntry> current = lists_in_force(local);
+        const Result<ApplicationEntry> current = drafts_.lists_in_force(local);
         if (!current) return tl::unexpected(current.error());
-        const Result<Json> edited =
-            edited_option(*current, site_at(local, ""), path, key, *request_.edit, plan_.notes);
+        const Result<Json> edited = edited_option(*current, drafts_.site_at(local, ""), path, key,
+                                                  *request_.edit, plan_.notes);
         if (!edited) return tl::unexpected(edited.error());
         value = *edited;
         edited_from_ = effective_value(*current, path, key);
@@ -147,39 +149,13 @@ class SetPlanner {
         return {};
     }
 
-    [[nodiscard]] std::string site_at(const LocalApplication& local, std::string_view path) const {
-        const std::vector<std::string>& own = local.application.options->paths;
-        const bool is_only_path = path.empty() && !selection_.is_inner && own.size() == 1;
-        return service::site_text(local.application, selection_.domain,
-                                  is_only_path ? std::string_view(own.front()) : path);
-    }
-
-    /// Returns the application's entry with the edited key's values in force at every path.
-    [[nodiscard]] Result<ApplicationEntry> lists_in_force(const LocalApplication& local) const {
-        const std::string& key = request_.options.begin()->first;
-        ApplicationEntry entry = stored_entry(local);
-        for (const PlacedChange& each :
-             changes_of(local.application, selection_.domain, facts_.changes)) {
-            if (each.in_force->change.key != key) continue;
-            // Links cannot be typed again, so the edit starts from those that are in force.
-            if (!each.in_force->conflicting.empty() && key != service::option_key::share) {
-                return fail(fmt::format(
-                    "{0} of {1} was changed concurrently on {2}. First set the whole list: "
-                    "scrimplb set {1} {0} VALUE",
-                    key, site_at(local, each.path), shortened_list(each.in_force->conflicting)));
-            }
-            write_in_force(local.application, each, entry);
-        }
-        return entry;
-    }
-
     /// A client that an edit locks out also loses the paths that have a list of their own. With
     /// `is_twin`, that includes the list at `where` itself.
     Result<void> revoke_within(const LocalApplication& local, const Selection& where,
                                bool is_twin) {
         if (!request_.edit) return {};
         const std::string& key = request_.options.begin()->first;
-        const Result<ApplicationEntry> current = lists_in_force(local);
+        const Result<ApplicationEntry> current = drafts_.lists_in_force(local);
         if (!current) return tl::unexpected(current.error());
         const std::string outer = where.is_inner ? where.path : "";
         std::map<std::string, Json> lists;
@@ -191,7 +167,7 @@ class SetPlanner {
                 lists.emplace(each.path, value_of(each.values, key));
         }
         for (const auto& [path, list] : lists) {
-            const std::string site = site_at(local, path);
+            const std::string site = drafts_.site_at(local, path);
             const ListEdit revoking = key == service::option_key::share
                                           ? inherited_link_edit(list, edited_from_, *request_.edit)
                                           : revoking_part(key, list, *request_.edit);
@@ -207,110 +183,8 @@ class SetPlanner {
         return {};
     }
 
-    /// The application's entry in the plan's copy of its file.
-    Result<ApplicationEntry*> entry_of(const LocalApplication& local) {
-        const std::string site = service::site_text(local.application, selection_.domain, "");
-        if (local.source == LocalApplication::Source::Container) return labelled_entry(local, site);
-        if (local.source == LocalApplication::Source::MainFile) {
-            return fail(
-                fmt::format("{} is defined in {}. Edit that file, then run `scrimplb reload`", site,
-                            local.path));
-        }
-        auto edit = std::ranges::find(plan_.edits, local.path, &FileEdit::path);
-        if (edit == plan_.edits.end()) {
-            const Result<ApplicationFile>& contents = facts_.files.at(local.path).contents;
-            if (!contents) return tl::unexpected(contents.error());
-            edit = plan_.edits.insert(edit, {FileEdit::Action::Update, local.path, *contents});
-        }
-        ApplicationEntry& entry = edit->contents.entries.at(local.index);
-        if (changed_.insert(&local).second) entry = entry_in_force(local);
-        return &entry;
-    }
-
-    /// Only a label can change the options that describe one backend.
-    Result<ApplicationEntry*> labelled_entry(const LocalApplication& local,
-                                             const std::string& site) {
-        const auto own = std::ranges::find_if(
-            request_.options, [](const auto& each) { return !service::is_shared_key(each.first); });
-        if (request_.target || own != request_.options.end()) {
-            return fail(fmt::format("{} belongs to a container. Change its label scrimplb.{}", site,
-                                    request_.target ? file_key::application_port : own->first));
-        }
-        if (selection_.is_inner && !local.application.options->client_ca.empty())
-            return fail(site + " has client-ca, so its paths cannot have options of their own");
-        if (std::ranges::count(plan_.edits, local.path, &FileEdit::path) == 0)
-            plan_.edits.push_back({FileEdit::Action::Keep, local.path});
-        plan_.notes.push_back(site +
-                              " belongs to a container, so this change overrides its labels");
-        changed_.insert(&local);
-        return &plan_.labelled.try_emplace(&local, entry_in_force(local)).first->second;
-    }
-
-    [[nodiscard]] ApplicationEntry stored_entry(const LocalApplication& local) const {
-        if (local.source != LocalApplication::Source::Container)
-            return facts_.files.at(local.path).contents->entries.at(local.index);
-        const service::Application& application = local.application;
-        ApplicationEntry entry = announced_entry(application);
-        entry.update({{std::string(file_key::name), application.name.text()},
-                      {std::string(file_key::listen_port), application.listen_port},
-                      {std::string(file_key::protocol), name_of(application.protocol)}});
-        for (const std::string_view key : service::file_keys()) {
-            set_value(entry.values, key, nullptr);
-            for (PathEntry& each : entry.paths) set_value(each.values, key, nullptr);
-        }
-        return entry;
-    }
-
-    /// A command starts from the values in force for the keys that it changes. A site that moves
-    /// takes all of them along, because changes belong to the previous domain, port and path.
-    [[nodiscard]] ApplicationEntry entry_in_force(const LocalApplication& local) const {
-        const OptionValues& typed = request_.options;
-        const bool moves = typed.contains(file_key::domains) ||
-                           typed.contains(file_key::listen_port) ||
-                           typed.contains(service::option_key::paths);
-        ApplicationEntry entry = stored_entry(local);
-        for (const PlacedChange& each :
-             changes_of(local.application, selection_.domain, facts_.changes)) {
-            const service::OptionChange& latest = each.in_force->change;
-            const bool needs_file =
-                std::ranges::count(service::file_keys(), latest.key) > 0 && !latest.is_unset();
-            // The guards of other paths stay out of the file, where a later `serve` would remove
-            // them.
-            const auto own = std::ranges::find(entry.paths, each.path, &PathEntry::path);
-            const bool is_affected =
-                service::is_path_within(selection_.path, each.path) || is_header_key(latest.key) ||
-                ((!selection_.is_inner || value_of(typed, latest.key).is_null()) &&
-                 is_one_of_paths(local.application, each.path)) ||
-                (own != entry.paths.end() && own->values.contains(latest.key));
-            if ((moves || (typed.contains(latest.key) && is_affected)) && !needs_file &&
-                each.in_force->conflicting.empty())
-                write_in_force(local.application, each, entry);
-        }
-        return entry;
-    }
-
-    /// A path's new value may depend on the values in force around it. Those stay out of a file
-    /// that lacked them, because a later `serve` would remove them for the whole cluster.
-    void drop_borrowed_values(const LocalApplication& local) {
-        if (!selection_.is_inner) return;
-        const ApplicationEntry stored = stored_entry(local);
-        ApplicationEntry& entry = **entry_of(local);
-        for (const auto& [path, found] :
-             changes_of(local.application, selection_.domain, facts_.changes)) {
-            const std::string& key = found->change.key;
-            if (path == selection_.path || !effective_value(stored, path, key).is_null() ||
-                divided_keys_.contains(key))
-                continue;
-            // A twin may have the selected path as a site of its own.
-            if (path.empty() && service::is_at(local.application, local.application.listen_port,
-                                               local.application.domains.front(), selection_.path))
-                continue;
-            entry.set(path, key, nullptr);
-        }
-    }
-
     Result<void> change(const LocalApplication& local) {
-        const Result<ApplicationEntry*> entry = entry_of(local);
+        const Result<ApplicationEntry*> entry = drafts_.entry_of(local);
         if (!entry) return tl::unexpected(entry.error());
         if (request_.target && selection_.is_inner) {
             return fail(fmt::format(
@@ -353,7 +227,7 @@ class SetPlanner {
                 plan_.notes.push_back(fmt::format(
                     "{0} inherits the cache of its parent site. To turn it off, run `scrimplb set "
                     "{0} cache false`",
-                    site_at(local, path)));
+                    drafts_.site_at(local, path)));
                 return {};
             }
             if (inherits) return {};
@@ -418,8 +292,10 @@ class SetPlanner {
             return !hosts.insert(value_of(each.values, service::option_key::application_host))
                         .second;
         });
-        for (const Target& each : request_.more_targets)
-            move_to_target(entries.emplace_back(entry_in_force(first)), first.application, each);
+        for (const Target& each : request_.more_targets) {
+            move_to_target(entries.emplace_back(drafts_.entry_in_force(first)), first.application,
+                           each);
+        }
         return {};
     }
 
@@ -491,15 +367,15 @@ class SetPlanner {
         if (key == service::option_key::client_ca &&
             service::is_plain(instance.application, service::standard_http_port))
             return fail("a client certificate requires TLS");
-        return entry_of(instance).and_then(
+        return drafts_.entry_of(instance).and_then(
             [&](ApplicationEntry* entry) { return set_at(instance, *entry, twin, key, value); });
     }
 
     [[nodiscard]] bool follows(const LocalApplication& instance, const Selection& twin,
                                const std::string& key) const {
         namespace option = service::option_key;
-        const ApplicationEntry own = entry_in_force(instance);
-        const ApplicationEntry selected = entry_in_force(*selection_.instances[0]);
+        const ApplicationEntry own = drafts_.entry_in_force(instance);
+        const ApplicationEntry selected = drafts_.entry_in_force(*selection_.instances[0]);
         const auto own_of = [&](std::string_view name) -> const Json& {
             return effective_value(own, twin.is_inner ? twin.path : "", name);
         };
@@ -551,7 +427,7 @@ class SetPlanner {
     void note_other_sites() {
         std::set<std::string> others;
         for (const LocalApplication& each : facts_.applications) {
-            if (!each.has_domain(selection_.domain) || changed_.contains(&each)) continue;
+            if (!each.has_domain(selection_.domain) || drafts_.changed().contains(&each)) continue;
             const std::string& path = service::paths_of(each.application).front();
             if (selection_.is_inner &&
                 !service::is_path_within(service::without_slash(path), selection_.path))
@@ -567,7 +443,7 @@ class SetPlanner {
     const MachineFacts& facts_;
     Selection selection_;
     SetPlan plan_;
-    std::set<const LocalApplication*> changed_;
+    EntryDrafts drafts_{request_, facts_, selection_, plan_};
     std::set<std::string> divided_keys_;  ///< The keys that divide_value() has moved.
     Json edited_from_;                    ///< The list before resolve_edit().
     bool changes_path_ = true;  ///< False if an edit leaves a path with the list that it inherits.
