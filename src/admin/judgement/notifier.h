@@ -19,7 +19,8 @@ namespace scrimp::admin {
 
 inline constexpr Duration notify_hold = std::chrono::seconds{5};
 inline constexpr Duration notify_rank_delay = std::chrono::seconds{10};
-inline constexpr Duration notify_interval = std::chrono::minutes{5};
+/// With the burst, this stays below the 250 messages a day that ntfy.sh accepts.
+inline constexpr Duration notify_interval = std::chrono::minutes{6};
 inline constexpr int notify_burst = 6;
 
 /// The state of one site or certificate.

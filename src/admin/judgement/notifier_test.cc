@@ -96,6 +96,13 @@ TEST_F(Notifying, a_site_that_flaps_causes_no_flood_and_its_last_state_is_sent) 
     EXPECT_EQ(sent.back(), "up");
 }
 
+TEST_F(Notifying, a_day_of_flapping_stays_within_the_limit_of_ntfy) {
+    std::size_t sent = 0;
+    for (int change = 0; change < 24 * 180; ++change) sent += pass(20s, change % 2 == 0).size();
+    EXPECT_GT(sent, 200U);
+    EXPECT_LE(sent, 250U);
+}
+
 TEST_F(Notifying, a_second_balancer_sends_only_what_the_first_has_not) {
     EXPECT_TRUE(pass(7s, true, 1).empty());
     notifier.handle_sent_by_peer("shop", true);
