@@ -205,6 +205,7 @@ class Recipes(BootedCase):
         self.assertIn("a test message was accepted", lb.run(mail))
         (login, text), = server.messages
         self.assertTrue(login.endswith(b"alerts@example.com\0PASSWORD"))
+        self.assertRegex(text, rb"\nMessage-ID: <\d+\.alerts@example\.com>\r\n")
         self.assertRegex(text, b"(?s)Subject: Scrimp LB alert\r\n.*\r\n\r\nThis is a test message")
 
 
