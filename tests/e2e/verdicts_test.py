@@ -193,6 +193,8 @@ class Recipes(BootedCase):
         bot = Receiver()
         bot.port, bot.tls = 443, tls
         self.enterContext(bot)
+        self.assertNotIn("test message", lb.run(f"{telegram} --force"))
+        self.assertEqual(bot.requests, [])
         self.assertIn("a test message was accepted", lb.run(telegram))
         wait_codes(lambda: status_of(lb))
         self.assertEqual(bot.requests[0].path, "/botTOKEN/sendMessage?chat_id=CHAT&parse_mode=HTML")

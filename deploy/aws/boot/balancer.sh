@@ -71,7 +71,7 @@ set_up_node() {
 apply_settings() {
     set -- "${node_settings[@]}"
     while [ $# -gt 0 ]; do
-        scrimplb set -- "$1" "$2"
+        scrimplb set --force -- "$1" "$2"
         shift 2
     done
 }

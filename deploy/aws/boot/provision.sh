@@ -79,8 +79,9 @@ start_watchdog() {
     start_service scrimplb-watchdog 'Report errors, and replace this instance if it stays broken' watchdog.sh
 }
 
+# Without --force, every new instance would send a test message.
 enable_notifications() {
-    [ -z "$notify" ] || scrimplb set notify "$notify"
+    [ -z "$notify" ] || scrimplb set --force notify "$notify"
 }
 
 # apt's timer has a random delay of up to an hour, so the instances rarely reboot together.

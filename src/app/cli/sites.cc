@@ -232,7 +232,7 @@ void add_change_arguments(CLI::App& verb, SiteArguments& arguments) {
     verb.add_option("key", arguments.key, "The option or setting, such as allow")->type_name("KEY");
     add_command_options(verb, arguments.command);
     verb.add_flag("--force", arguments.command.skips_target_check,
-                  "Switch to a new port, host or socket without checking it first");
+                  "Do not test a new port, host, socket or `notify` value");
     add_drop_guards(verb, arguments,
                     "Continue without asking if a ban would end, or if another domain or path "
                     "would be less protected");

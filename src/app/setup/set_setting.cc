@@ -285,8 +285,10 @@ Result<void> set_setting(const NodeSetting& named, const std::vector<std::string
                          const LocalNode& node, const CommandOptions& command,
                          const TypedEdit& edit) {
     return change_setting(named, words, edit, node, command).map([&] {
-        if (named.path.back() == "notify" && !words.empty() && !command.changes_nothing())
+        if (named.path.back() == "notify" && !words.empty() && !command.changes_nothing() &&
+            !command.skips_target_check) {
             send_test_alert(node, command);
+        }
     });
 }
 
