@@ -58,11 +58,23 @@ resource "aws_launch_template" "backend" {
   }
 }
 
-resource "aws_autoscaling_group" "backends" {
-  name_prefix = format("%s%.8s.", local.group_prefixes.backend, sha256(jsonencode([
+# boot/site.sh orders groups by the time in their names. The provider's own suffix may be random.
+resource "terraform_data" "deployment" {
+  input = formatdate("YYYYMMDDhhmmss", timestamp())
+  triggers_replace = sha256(jsonencode([
     aws_launch_template.backend.id, local.user_scripts["backend"], var.backend_instance_types, var.ssh_key_name,
     aws_iam_instance_profile.node["backend"].arn, aws_security_group.node["backend"].id, data.aws_ami.debian["backend"].id,
-  ])))
+  ]))
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
+resource "aws_autoscaling_group" "backends" {
+  name_prefix = format(
+    "%s%.8s.%s", local.group_prefixes.backend, terraform_data.deployment.triggers_replace, terraform_data.deployment.output
+  )
   min_size                  = 0 # A failed deployment empties its own group.
   max_size                  = var.backend_count
   desired_capacity          = var.backend_count

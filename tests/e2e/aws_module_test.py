@@ -111,10 +111,11 @@ class Module(AccountCase):
         self.tofu("apply", "-auto-approve")
         after = self.resources()
         self.assertEqual(replaced(before, after), set())
+        self.assertRegex(after["aws_autoscaling_group.backends"]["name_prefix"], r"\.20\d{12}$")
         self.assertEqual(after["aws_launch_template.balancer"]["latest_version"], 2)
-        self.assertEqual(replacements(app_version="2"), {"backends"})
+        self.assertEqual(replacements(app_version="2"), {"deployment", "backends"})
         self.assertEqual(replacements(balancer_instance_type="t4g.micro"), {"balancer"})
-        self.assertEqual(replacements(ssh_key_name="mine"), {"balancer", "backends"})
+        self.assertEqual(replacements(ssh_key_name="mine"), {"balancer", "deployment", "backends"})
 
     def test_a_module_can_use_a_zone_that_the_same_plan_creates(self) -> None:
         source, self.module = self.module, self.folder / "site"

@@ -35,8 +35,8 @@ group_status() {
 }
 
 # Prints --all-backends if this group is newer than the live one. A backend of an older or the same
-# group only repeats options that may have been replaced since. A group's name ends with the time of
-# its creation.
+# group only repeats options that may have been replaced since. The last part of a group's name
+# begins with the time of its deployment.
 deployment_flag() {
     local own live
     own=$(named_own_group) && live=$(live_group) || return
