@@ -104,6 +104,20 @@ class Resolver {
         }
     }
 
+    /// Unlike ask(), this also reads a negative response.
+    std::string ask_for_primary(const std::string& name) {
+        std::array<unsigned char, NS_PACKETSZ> query{};
+        const int query_size =
+            res_nmkquery(&state_, ns_o_query, name.c_str(), ns_c_in, ns_t_soa, nullptr, 0, nullptr,
+                         query.data(), static_cast<int>(query.size()));
+        if (query_size < 0) return "";
+        Bytes packet(NS_MAXMSG);
+        const int size = res_nsend(&state_, query.data(), query_size,
+                                   reinterpret_cast<unsigned char*>(packet.data()), NS_MAXMSG);
+        packet.resize(static_cast<std::size_t>(std::clamp(size, 0, NS_MAXMSG)));
+        return parse_dns_answer(packet).value_or(DnsAnswer()).zone_primary;
+    }
+
     /// Whether the last question failed because the name does not exist.
     [[nodiscard]] bool found_no_name() const { return state_.res_h_errno == HOST_NOT_FOUND; }
     [[nodiscard]] bool was_authoritative() const { return is_authoritative_; }
@@ -225,6 +239,16 @@ Result<void> take_service(const ns_msg& message, ByteView data, DnsAnswer& answe
     return {};
 }
 
+/// Returns the name with which the record's data begins, in lower case.
+std::optional<std::string> leading_name(const ns_msg& message, const ns_rr& record) {
+    std::array<char, NS_MAXDNAME> name{};
+    if (ns_name_uncompress(ns_msg_base(message), ns_msg_end(message), ns_rr_rdata(record),
+                           name.data(), name.size()) < 0) {
+        return std::nullopt;
+    }
+    return lower(name.data());
+}
+
 Result<void> take_record(const ns_msg& message, const ns_rr& record, DnsAnswer& answer) {
     const ByteView data = data_of(record);
     switch (ns_rr_type(record)) {
@@ -241,14 +265,10 @@ Result<void> take_record(const ns_msg& message, const ns_rr& record, DnsAnswer& 
         case ns_t_srv:
             return take_service(message, data, answer);
         case ns_t_cname:
-        case ns_t_ns: {
-            std::array<char, NS_MAXDNAME> target{};
-            if (ns_name_uncompress(ns_msg_base(message), ns_msg_end(message), raw(data),
-                                   target.data(), target.size()) >= 0) {
-                answer.names.push_back(lower(target.data()));
-            }
+        case ns_t_ns:
+            if (auto target = leading_name(message, record))
+                answer.names.push_back(*std::move(target));
             return {};
-        }
         case ns_t_txt:
             if (!data.empty()) answer.texts.emplace_back(text_of(data).substr(1, *raw(data)));
             return {};
@@ -290,6 +310,13 @@ Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& n
     return answer ? *answer : no_answer(name, source.server, "timed out");
 }
 
+std::string look_up_zone_primary(const NameSource& source, const std::string& name) {
+    const auto ask = [server = source.server, name] {
+        return Resolver(server).ask_for_primary(name);
+    };
+    return until(source.end, ask).value_or("");
+}
+
 Result<DnsAnswer> parse_dns_answer(ByteView packet) {
     ns_msg message;
     if (packet.size() > NS_MAXMSG ||
@@ -307,6 +334,9 @@ Result<DnsAnswer> parse_dns_answer(ByteView packet) {
             return fail("the name server's answer is malformed: " + taken.error().message);
         }
     }
+    if (ns_rr record;
+        ns_parserr(&message, ns_s_ns, 0, &record) == 0 && ns_rr_type(record) == ns_t_soa)
+        answer.zone_primary = leading_name(message, record).value_or("");
     return answer;
 }
 

@@ -41,6 +41,8 @@ struct DnsAnswer {
     std::vector<std::string> names{};
     /// The first string of each TXT record.
     std::vector<std::string> texts{};
+    /// The primary name server in the SOA record with which a server denies a name or a record.
+    std::string zone_primary{};
     /// Set by look_up_records(): the server has the zone, and is no resolver.
     bool is_authoritative = false;
 };
@@ -74,5 +76,9 @@ enum class RecordType : std::uint8_t { A = 1, Ns = 2, Cname = 5, Txt = 16, Aaaa 
 /// `name` is whole, without the last dot. One that does not exist yields an empty answer.
 [[nodiscard]] Result<DnsAnswer> look_up_records(const NameSource& source, const std::string& name,
                                                 RecordType type);
+
+/// Returns the primary name server of the zone that contains `name`, which must not be the zone's
+/// own name and need not exist. The result is empty if the server does not name it.
+[[nodiscard]] std::string look_up_zone_primary(const NameSource& source, const std::string& name);
 
 }  // namespace scrimp::helpers

@@ -69,6 +69,16 @@ TEST(DnsAnswer, holds_aliases_in_lower_case_and_texts) {
     EXPECT_EQ(answer.texts, (std::vector<std::string>{"ab", "d"}));
 }
 
+TEST(DnsAnswer, holds_the_primary_server_of_a_negative_response) {
+    constexpr std::uint16_t soa = 6;
+    // "N.x.y", the mailbox "x.y", and five numbers.
+    Bytes packet = Packet(0).record(soa, hex("014ec00cc00c" + std::string(40, '0'))).bytes();
+    packet.at(9) = std::byte{1};  // The number of records in the authority section.
+    const DnsAnswer answer = parse_dns_answer(packet).value();
+    EXPECT_EQ(answer.zone_primary, "n.x.y");
+    EXPECT_TRUE(answer.names.empty());
+}
+
 TEST(DnsAnswer, holds_services_with_their_targets) {
     // Priority 10, weight 5, port 9999, target "x.y" by reference, "z." spelled out, and ".".
     const Packet packet = Packet(3)

@@ -35,6 +35,19 @@ Result<DnsAnswer> address_records(const NameSource& source, const std::string& n
     return found;
 }
 
+Result<DnsAnswer> ask_name_server(const NameSource& resolver, const std::string& host,
+                                  const std::string& name) {
+    for (Endpoint server :
+         look_up_addresses(resolver, host, std::nullopt).value_or(std::vector<Endpoint>())) {
+        server.port = 53;
+        Result<DnsAnswer> found = address_records({server, resolver.end}, name);
+        if (!found || !found->is_authoritative) continue;
+        const bool is_alias = found->addresses.empty() && !found->names.empty();
+        return is_alias ? address_records(resolver, found->names.back()) : found;
+    }
+    return fail(host + " does not respond for " + name);
+}
+
 Result<DnsAnswer> ask_zone(const std::string& name) {
     const NameSource resolver = system_resolver();
     std::string zone = name;
@@ -44,16 +57,13 @@ Result<DnsAnswer> ask_zone(const std::string& name) {
         servers = look_up_records(resolver, zone, RecordType::Ns);
     }
     for (const std::string& host : servers.value_or(DnsAnswer()).names) {
-        for (Endpoint server :
-             look_up_addresses(resolver, host, std::nullopt).value_or(std::vector<Endpoint>())) {
-            server.port = 53;
-            Result<DnsAnswer> found = address_records({server, resolver.end}, name);
-            if (!found || !found->is_authoritative) continue;
-            const bool is_alias = found->addresses.empty() && !found->names.empty();
-            return is_alias ? address_records(resolver, found->names.back()) : found;
-        }
+        if (Result<DnsAnswer> found = ask_name_server(resolver, host, name)) return found;
     }
-    return fail("no name server of " + zone + " responds");
+    // If /etc/hosts contains the zone's own name, systemd-resolved also hides its NS records. It
+    // still forwards a query for a name below it.
+    const std::string primary = look_up_zone_primary(resolver, "_scrimplb." + name);
+    if (primary.empty()) return fail("no name server of " + zone + " responds");
+    return ask_name_server(resolver, primary, name);
 }
 
 /// `asks_zones` is cleared if name servers cannot be reached, because each attempt takes seconds.
