@@ -145,6 +145,20 @@ class FullStateDirectory(FleetCase):
         unguarded.must("reload")
         self.assertEqual(balancer.get().status, 401)
 
+    def test_a_start_logs_one_warning_about_the_disk(self) -> None:
+        balancer = self.balancer()
+        self.fill_disk(balancer)
+        balancer.node.kill()
+        self.refill(balancer)
+        earlier = len(balancer.node.log())
+        balancer.start()
+        balancer.wait_answered_by(self.backend("b1", site()))
+        wait_until(lambda: all(each in balancer.node.log()[earlier:]
+                               for each in ("is not kept", "members.json.new")),
+                   PATIENCE, "several writes have failed")
+        self.assertEqual(len([line for line in balancer.node.log()[earlier:].splitlines()
+                              if " warning " in line and "No space left" in line]), 1)
+
     def test_unsaved_members_do_not_fail_a_command_that_changes_no_guard(self) -> None:
         balancer = self.balancer()
         guarded = site(basic_auth=[USER])

@@ -244,10 +244,7 @@ void ProxyDriver::remember(const proxy::RolloutEnded& end) {
         std::move(generation), std::move(text),
         is_built ? service::render_guard_record(*served_table_, registry_.plan().closed_guards)
                  : "",
-        [name = end.generation](const Result<void>& kept) {
-            if (kept) return;
-            runtime::log_warning("generation " + name + " is not kept: " + kept.error().message);
-        });
+        [](const Result<void>&) {});
 }
 
 }  // namespace scrimp::app

@@ -9,6 +9,7 @@
 #include "app/config/made_name.h"
 #include "app/config/sections.h"
 #include "app/state/state_directory.h"
+#include "runtime/host/retried_writes.h"
 #include "service/routing/stored_routing.h"
 
 namespace scrimp::app {
@@ -292,10 +293,12 @@ service::RoutingMemory RunningNode::routing_to_remember() const {
 
 void RunningNode::record_files() {
     const auto record = [directory = config_.state_dir, name = config_.state_name()] {
-        record_state_files(directory, name);
-        return Result<void>();
+        return record_state_files(directory, name);
     };
-    files_.run(record, [](const Result<void>&) {});
+    files_.run(record, [this](const Result<void>& written) {
+        if (written) return;
+        files_.writes().log_failure(written.error().message + "; deleted files cannot be detected");
+    });
 }
 
 void RunningNode::close() {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/monitor/history_files.h"
+#include "runtime/host/retried_writes.h"
 #include "runtime/host/state_layout.h"
 #include "service/queries/deployment_notice.h"
 
@@ -122,8 +123,8 @@ void HistoryDriver::store() {
             is_storing_ = false;
             recorder_.restore(*records);
             if (!std::exchange(has_failed_, !stored) && !stored) {
-                runtime::log_warning("the sites' history is not stored for now: " +
-                                     stored.error().message);
+                files_.writes().log_failure("the sites' history is not stored for now: " +
+                                            stored.error().message);
             }
         });
 }

@@ -12,6 +12,7 @@
 #include "proxy/generator/stored_text.h"
 #include "runtime/host/files.h"
 #include "runtime/host/log.h"
+#include "runtime/host/retried_writes.h"
 #include "runtime/host/state_layout.h"
 #include "runtime/host/stored_file.h"
 #include "text/json_writer.h"
@@ -200,9 +201,16 @@ void ConfigHistory::find_pinned() {
 
 void ConfigHistory::record(Generation generation, std::string text, std::string guards, Kept kept) {
     if (directory_.empty() || !is_generation_name(generation.name)) return kept({});
+    const std::string name = generation.name;
+    kept = [this, name, done = std::move(kept)](const Result<void>& written) {
+        if (!written) {
+            files_.writes().log_failure("generation " + name +
+                                        " is not kept: " + written.error().message);
+        }
+        done(written);
+    };
     if (writing_ == generations_kept_max) return kept(fail("the disk is too slow"));
     ++writing_;
-    const std::string name = generation.name;
     const auto known = std::ranges::find(generations_, name, &Generation::name);
     // A generation can return with another input note, because its name does not cover the note.
     const bool has_text =

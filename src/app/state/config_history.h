@@ -55,7 +55,7 @@ class ConfigHistory {
     /// lost_pin(). Fails only if the directory cannot be created.
     [[nodiscard]] Result<void> load();
     /// A generation that is kept already becomes the latest. `guards` may be empty. `kept` is
-    /// called once, when the files are written or cannot be.
+    /// called once, when the files are written or cannot be. A failure is also logged.
     void record(Generation generation, std::string text, std::string guards, Kept kept);
     /// The latest comes first.
     [[nodiscard]] const std::vector<Generation>& generations() const { return generations_; }

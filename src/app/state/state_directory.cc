@@ -119,8 +119,8 @@ bool was_recorded(const std::string& directory, const std::string& node_name,
     return inventory && inventory->files.contains(path.substr(directory.size() + 1));
 }
 
-void record_state_files(const std::string& directory, const std::string& node_name) {
-    if (directory.empty()) return;
+Result<void> record_state_files(const std::string& directory, const std::string& node_name) {
+    if (directory.empty()) return {};
     const std::string own_path = runtime::state::inventory.path(directory, node_name);
     FileInventory inventory;
     for (const std::string& path : rewritten_state_files(directory, node_name)) {
@@ -131,9 +131,8 @@ void record_state_files(const std::string& directory, const std::string& node_na
             inventory.files.insert(path.substr(directory.size() + 1));
     }
     const std::string text = json_text(struct_json(std::move(inventory))) + "\n";
-    if (runtime::read_file(own_path, text.size()).value_or("") == text) return;
-    if (const Result<void> written = runtime::replace_file(own_path, text); !written)
-        runtime::log_warning(written.error().message + "; deleted files cannot be detected");
+    if (runtime::read_file(own_path, text.size()).value_or("") == text) return {};
+    return runtime::replace_file(own_path, text);
 }
 
 std::vector<std::string> find_damaged_files(const std::string& directory) {

@@ -26,7 +26,8 @@ void report_deleted_files(const std::string& directory, const std::string& node_
 [[nodiscard]] bool was_recorded(const std::string& directory, const std::string& node_name,
                                 const std::string& path);
 /// Records which files exist now.
-void record_state_files(const std::string& directory, const std::string& node_name);
+[[nodiscard]] Result<void> record_state_files(const std::string& directory,
+                                              const std::string& node_name);
 
 /// Returns the paths of the files that runtime::report_loss() has kept.
 [[nodiscard]] std::vector<std::string> find_damaged_files(const std::string& directory);

@@ -44,6 +44,10 @@ std::string RetriedWrites::error() const {
     return "";
 }
 
+void RetriedWrites::log_failure(const std::string& sentence) {
+    std::exchange(has_warned_, true) ? log_info(sentence) : log_warning(sentence);
+}
+
 void RetriedWrites::attempt(const std::string& path, UnsavedFile& file) {
     file.needs_attempt = std::exchange(file.is_writing, true);
     if (file.needs_attempt) return;
@@ -57,10 +61,11 @@ void RetriedWrites::attempt(const std::string& path, UnsavedFile& file) {
 void RetriedWrites::handle_written(const std::string& path, const Result<void>& written) {
     UnsavedFile& file = unsaved_.at(path);
     if (!written && file.error.empty()) {
-        log_warning(written.error().message + "; the write is retried until it succeeds");
+        log_failure(written.error().message + "; the write is retried until it succeeds");
     } else if (written && !file.error.empty()) {
         log_info(path + " is stored again");
     }
+    if (written) has_warned_ = false;
     file.error = written ? "" : written.error().message;
     file.is_writing = false;
     if (file.needs_attempt) return attempt(path, file);

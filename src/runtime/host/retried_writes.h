@@ -39,6 +39,9 @@ class RetriedWrites {
     [[nodiscard]] bool is_writing() const;
     /// Why a file is not stored; empty unless the last attempt to write a file has failed.
     [[nodiscard]] std::string error() const;
+    /// Logs a failed write to this disk. Until a file is stored again, only the first failure is a
+    /// warning, because a full disk fails them all.
+    void log_failure(const std::string& sentence);
 
   private:
     struct UnsavedFile {
@@ -55,6 +58,7 @@ class RetriedWrites {
 
     FileThread& thread_;
     std::map<std::string, UnsavedFile> unsaved_;  ///< By path.
+    bool has_warned_ = false;
     DeadlineTimer retry_timer_;
 };
 
