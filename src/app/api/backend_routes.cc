@@ -145,10 +145,21 @@ void drain(const Parts& parts, const Wish& wish, const Reply& reply) {
                                                : withdrawn.error().message);
 }
 
+bool is_any_in_state(const Backend& backend, const Wish& wish, service::Availability state) {
+    return std::ranges::any_of(backend.conditions(wish.application),
+                               [state](const auto& each) { return each.condition.state == state; });
+}
+
 void make_ready(const Parts& parts, const Wish& wish, const Reply& reply) {
     const Result<void> resumed = parts.backend.resume(wish.application);
     if (resumed) parts.deployments.handle_undrained(wish.application);
     if (resumed && wish.wait) return begin(parts, Goal::Undrain, wish, reply);
+    if (resumed && is_any_in_state(parts.backend, wish, service::Availability::Maintenance)) {
+        return AdminProgress(reply).finish(
+            true,
+            "the drain has ended, but maintenance is still on. To end it, run `scrimplb "
+            "maintenance off`");
+    }
     AdminProgress(reply).finish(resumed.has_value(),
                                 resumed ? "the drain has ended: traffic returns after a fresh "
                                           "health check; use --wait to wait until then"
@@ -184,9 +195,15 @@ void maintain(const Parts& parts, const Wish& wish, const Reply& reply) {
     if (!*wish.on) {
         awaited.emplace_back([parts, wish] { return parts.backend.first_check(wish.application); });
     }
+    const Backend::Said finish =
+        finish_when_served(parts.loop, awaited, reply, *wish.on ? cached_sites(parts, wish) : "");
     parts.backend.set_maintenance(
-        *wish.on, wish.application, wish.reason,
-        finish_when_served(parts.loop, awaited, reply, *wish.on ? cached_sites(parts, wish) : ""));
+        *wish.on, wish.application, wish.reason, [parts, wish, finish](Result<std::string> said) {
+            if (said && !*wish.on &&
+                is_any_in_state(parts.backend, wish, service::Availability::Draining))
+                *said += ", but a drain continues. To end it, run `scrimplb undrain`";
+            finish(said);
+        });
 }
 
 admin::Response no_weights() {

@@ -1,5 +1,6 @@
 #include "app/api/routes.h"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <set>
@@ -81,6 +82,16 @@ std::string caches_in_maintenance(const service::Registry& registry,
     std::set<std::string> names{whom.application};
     names.erase("");
     return plan::drained_caches(registry.members().applications_of(whom.member_name), names);
+}
+
+bool announces_maintenance(const service::Registry& registry,
+                           const service::MaintenanceTarget& whom) {
+    const service::AnnouncedBackend* const backend = registry.members().find(whom.member_name);
+    return backend != nullptr &&
+           std::ranges::any_of(backend->in_force().conditions, [&whom](const auto& each) {
+               return each.condition.state == service::Availability::Maintenance &&
+                      (whom.application.empty() || each.application.text() == whom.application);
+           });
 }
 
 /// Passes the maintenance on to the other balancers, if it is for all.
@@ -168,6 +179,10 @@ HttpRouter::Action maintenance_of_node(boost::asio::io_context& loop, RegistryDr
                     progress.report(
                         "maintenance is still on at other balancers; use --all-balancers to end it "
                         "everywhere");
+                }
+                if (!wish.on && announces_maintenance(routes.registry(), wish.whom)) {
+                    progress.report("maintenance is still on at " + wish.whom.member_name +
+                                    " itself; run `scrimplb maintenance off` there too");
                 }
                 AwaitedChange change = spread_maintenance(routes, deliveries, records, wish, *said);
                 if (!wish.on) track_until_success(ended, wish.whom, change);

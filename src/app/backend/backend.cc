@@ -615,6 +615,11 @@ void Backend::set_maintenance(bool on, const std::optional<std::string>& applica
     if (const Result<void> serves = must_serve(application); !serves && !is_set) {
         return said(tl::unexpected(serves.error()));
     }
+    if (!on && application && health_.maintenance().contains("") && must_serve(application)) {
+        return said(fail(named(application) +
+                         " is in maintenance together with all other applications. To end that "
+                         "maintenance, run `scrimplb maintenance off`"));
+    }
     if (on && !is_set && health_.maintenance().size() >= maintenance_max) {
         return said(fail("maintenance is on for " + std::to_string(maintenance_max) +
                          " names already, some of which are no longer served here; end those "

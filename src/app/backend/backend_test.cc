@@ -256,6 +256,16 @@ TEST_F(BackendTest, keeps_maintenance_across_a_restart_and_takes_it_back) {
     EXPECT_EQ(states(), States{});
 }
 
+TEST_F(BackendTest, does_not_end_the_maintenance_of_all_applications_for_one) {
+    ASSERT_TRUE(maintain(true, std::nullopt, ""));
+    const auto refused = maintain(false, "shop", "");
+    ASSERT_FALSE(refused);
+    EXPECT_TRUE(refused.error().message.ends_with("run `scrimplb maintenance off`"));
+    EXPECT_EQ(states(), (States{"blog maintenance", "shop maintenance"}));
+    EXPECT_TRUE(maintain(false, std::nullopt, ""));
+    EXPECT_EQ(states(), States{});
+}
+
 TEST_F(BackendTest, refuses_more_maintenance_than_a_restart_would_read) {
     Maintenance gone;
     for (std::size_t i = 0; i < maintenance_max; ++i) gone["gone-" + std::to_string(i)] = "";

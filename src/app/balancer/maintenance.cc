@@ -66,13 +66,16 @@ void BalancerMaintenance::set(bool on, const service::MaintenanceTarget& target,
                              " backends already; end some of those first"));
         }
         list_.add(target, printable(reason, service::maintenance_words_max));
+    } else if (!target.application.empty() && list_.all().contains({target.member_name})) {
+        return said(fail("maintenance is on for the whole machine " + target.member_name +
+                         ". To end it, run `scrimplb maintenance off --node " + target.member_name +
+                         "`"));
     } else if (!list_.remove(target) && !is_known) {
-        return said(fail("there is no maintenance of " + describe_target(target) +
-                         " on this load balancer" +
-                         (list_.concerns(target.member_name)
-                              ? ". Maintenance is on for the whole machine " + target.member_name +
-                                    ", or for a different application on it"
-                              : "")));
+        return said(fail(
+            "there is no maintenance of " + describe_target(target) + " on this load balancer" +
+            (list_.concerns(target.member_name)
+                 ? ". Maintenance is on for a different application on " + target.member_name
+                 : "")));
     }
     registry_.configure(runtime::now(),
                         [&](service::RoutingSettings& settings) { settings.maintenance = list_; });

@@ -65,6 +65,15 @@ TEST_F(MaintenanceTest, is_kept_across_a_restart_and_taken_back) {
     EXPECT_EQ(again.said().all().size(), 1U);
 }
 
+TEST_F(MaintenanceTest, of_a_whole_machine_is_not_ended_for_one_application) {
+    ASSERT_TRUE(set(maintenance_, true, {"b1", "app-0"}, ""));
+    ASSERT_TRUE(set(maintenance_, true, {"b1"}, ""));
+    const auto refused = set(maintenance_, false, {"b1", "app-0"}, "");
+    ASSERT_FALSE(refused);
+    EXPECT_TRUE(refused.error().message.ends_with("`scrimplb maintenance off --node b1`"));
+    EXPECT_EQ(maintenance_.said().all().size(), 2U);
+}
+
 TEST_F(MaintenanceTest, knows_backends_and_what_they_announce) {
     EXPECT_EQ(complaint({"b22"}), "no backend is called 'b22'; did you mean 'b2'?");
     EXPECT_EQ(complaint({"b2", "app-1"}),
