@@ -348,6 +348,10 @@ class Logs(OneMachine):
         self.assertRegex(balancer.must("logs", WEB, "--failures"), rf"{cause}.*\n\Z")
         self.assertRegex(balancer.verb("explain", WEB).stdout, cause)
         self.assertIn("no matching requests", balancer.must("logs", OTHER))
+        self.assertIn("only goes back to", balancer.must("logs", OTHER, "--since", "2d"))
+        self.assertRegex(balancer.must("logs", "--visitor", VISITOR, "--status", "5xx"),
+                         r"\A[^\n]* 503 [^\n]*/cart[^\n]*\n\Z")
+        self.assertIn("no matching requests", balancer.must("logs", "--visitor", "192.0.2.0/24"))
         self.assertIn("rollout activated", balancer.must("logs"))
 
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "admin/views/explain.h"
+#include "base/ascii.h"
 #include "base/lines.h"
 #include "base/strings.h"
 #include "service/table/route_matcher.h"
@@ -38,6 +39,31 @@ std::string last_backend(std::string_view tries) {
     return std::string(last);
 }
 
+std::optional<Network> visitor_network(std::string_view typed) {
+    if (const auto address = parse_ip(typed))
+        return network_of(*address, address->is_ipv4() ? 32 : 128);
+    const Result<Network> network = parse_network(typed);
+    return network ? std::optional(*network) : std::nullopt;
+}
+
+std::string status_digits(const std::string& typed) {
+    return lower(typed).ends_with("xx") ? typed.substr(0, 1) : typed;
+}
+
+/// Returns the text that follows `key` in the line. A visitor cannot forge a key, because the log
+/// escapes quotes.
+std::string_view text_after_key(std::string_view line, std::string_view key) {
+    const std::size_t at = line.find(key);
+    return at == std::string_view::npos ? "" : line.substr(at + key.size());
+}
+
+bool is_request_from(const Network& network, std::string_view line) {
+    std::string_view rest = text_after_key(line, R"("client_ip":")");
+    if (rest.empty()) rest = text_after_key(line, R"("remote_ip":")");
+    const Result<Endpoint> address = parse_ip(take_until(rest, '"'));
+    return address && network.contains(*address);
+}
+
 }  // namespace
 
 void visit_fields(StructFields& json, RequestQuery& query) {
@@ -45,7 +71,20 @@ void visit_fields(StructFields& json, RequestQuery& query) {
     json.required("failures", query.failures_only);
     json.required("lines", query.lines);
     json.required("after", query.after);
-    json.check(query.lines <= listed_requests_max);
+    json.unless_empty("visitor", query.visitor);
+    json.unless_empty("status", query.status);
+    json.check(query.lines <= listed_requests_max && check_filters(query));
+}
+
+Result<void> check_filters(const RequestQuery& query) {
+    if (!query.visitor.empty() && !visitor_network(query.visitor))
+        return fail("visitor: must be an IP address, or a network such as 203.0.113.0/24");
+    if (!query.status.empty() &&
+        (query.status.size() != 3 ||
+         !std::ranges::all_of(status_digits(query.status), ascii::is_digit))) {
+        return fail("status: must be a code such as 404, or a class such as 4xx");
+    }
+    return {};
 }
 
 static void visit_fields(StructFields& json, LoggedRequest& request) {
@@ -65,6 +104,16 @@ void visit_fields(StructFields& json, RequestList& list) {
     json.required("requests", list.requests);
     json.required("position", list.position);
     json.unless_empty("fault", list.fault, {FieldLimits::Text::Escaped});
+    json.unless_empty("begins_at_ms", list.begins_at_ms);
+}
+
+std::string coverage_note(const RequestList& list, std::int64_t since) {
+    if (list.requests.size() == listed_requests_max)
+        return "earlier requests may be left out: these are the last 1,000";
+    std::string none = list.requests.empty() ? "the log has no matching requests" : "";
+    const std::int64_t begin = list.begins_at_ms / 1000;
+    if (begin <= since || (since == 0 && none.empty())) return none;
+    return (none.empty() ? "the log" : none + ", but it") + " only goes back to " + rfc3339(begin);
 }
 
 Json parse_log_line(std::string_view line) {
@@ -99,15 +148,20 @@ std::optional<LoggedRequest> read_request(const Json& line) {
         .cause = logged_text(line, "termination")};
 }
 
-RequestFilter::RequestFilter(const RequestQuery& query) : failures_only_(query.failures_only) {
+RequestFilter::RequestFilter(const RequestQuery& query)
+    : failures_only_(query.failures_only),
+      visitors_(visitor_network(query.visitor)),
+      status_prefix_(status_digits(query.status)) {
     const Subject subject = subject_of(query.site);
     name_ = subject.name;
     path_ = subject.path.substr(0, subject.path.find_last_not_of('/') + 1);
 }
 
 std::optional<LoggedRequest> RequestFilter::operator()(std::string_view line) const {
-    // Two cheap searches spare most lines the parser.
+    // Cheap searches spare most lines the parser.
     if (failures_only_ && line.rfind("\"status\":5") == std::string_view::npos) return std::nullopt;
+    if (!text_after_key(line, R"("status":)").starts_with(status_prefix_)) return std::nullopt;
+    if (visitors_ && !is_request_from(*visitors_, line)) return std::nullopt;
     if (lower(line).find(trimmed(name_, "*")) == std::string::npos) return std::nullopt;
     std::optional<LoggedRequest> request = read_request(parse_log_line(line));
     if (!request) return std::nullopt;

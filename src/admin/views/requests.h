@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/endpoint.h"
+#include "base/result.h"
 #include "text/struct_fields.h"
 
 namespace scrimp::admin {
@@ -36,16 +38,25 @@ struct RequestQuery {
     std::string site{};  ///< A domain, a URL or an application; empty: all.
     bool failures_only = false;
     std::size_t lines = 20;
-    std::string after{};  ///< RequestList::position of an earlier answer.
+    std::string after{};    ///< RequestList::position of an earlier answer.
+    std::string visitor{};  ///< An IP address or a network; empty: all.
+    std::string status{};   ///< Such as "404" or "4xx"; empty: all.
 };
 void visit_fields(StructFields& json, RequestQuery& query);
+/// The error begins with the name of the invalid filter.
+[[nodiscard]] Result<void> check_filters(const RequestQuery& query);
 
 struct RequestList {
     std::vector<LoggedRequest> requests{};  ///< The oldest first.
     std::string position{};
     std::string fault{};  ///< Why the log cannot be read, with the remedy.
+    /// The Unix time of the log's oldest request, if the search has reached it. Otherwise zero.
+    std::int64_t begins_at_ms = 0;
 };
 void visit_fields(StructFields& json, RequestList& list);
+/// Returns what a reader must know if the list is empty, or does not reach back to `since`, which
+/// is a Unix time or zero. Otherwise the result is empty.
+[[nodiscard]] std::string coverage_note(const RequestList& list, std::int64_t since);
 
 /// A line of JSON that may have any bytes in its texts; null if it is none.
 [[nodiscard]] Json parse_log_line(std::string_view line);
@@ -54,6 +65,7 @@ void visit_fields(StructFields& json, RequestList& list);
 
 class RequestFilter {
   public:
+    /// The query must have passed check_filters().
     explicit RequestFilter(const RequestQuery& query);
     /// The request in a line of the log, if the query asks for it.
     [[nodiscard]] std::optional<LoggedRequest> operator()(std::string_view line) const;
@@ -62,6 +74,8 @@ class RequestFilter {
     std::string name_;
     std::string path_;  ///< Without a final slash.
     bool failures_only_;
+    std::optional<Network> visitors_;
+    std::string status_prefix_;  ///< The digits with which the status must begin.
 };
 
 /// "203.0.113.9 503 10.0.0.6:8080 2 ms GET shop.example/cart (CAUSE)".

@@ -34,6 +34,39 @@ TEST(LoggedRequests, are_found_by_domain_url_or_application) {
     EXPECT_FALSE(failures(access_line(R"(/\"status\":500)", 200)));
 }
 
+TEST(LoggedRequests, are_found_by_visitor_and_status) {
+    const std::string line = access_line(R"(/\"status\":200,\"client_ip\":\"192.0.2.1)", 404);
+    for (const char* const visitor : {"203.0.113.9", "203.0.113.0/24"})
+        EXPECT_TRUE(RequestFilter(RequestQuery{.visitor = visitor})(line)) << visitor;
+    for (const char* const visitor : {"203.0.113.90", "192.0.2.1", "2001:db8::/32"})
+        EXPECT_FALSE(RequestFilter(RequestQuery{.visitor = visitor})(line)) << visitor;
+    for (const char* const status : {"404", "4xx", "4XX"})
+        EXPECT_TRUE(RequestFilter(RequestQuery{.status = status})(line)) << status;
+    for (const char* const status : {"403", "200", "5xx"})
+        EXPECT_FALSE(RequestFilter(RequestQuery{.status = status})(line)) << status;
+}
+
+TEST(LoggedRequests, are_not_searched_with_an_invalid_filter) {
+    EXPECT_TRUE(check_filters({.visitor = "2001:db8::7", .status = "5xx"}));
+    EXPECT_FALSE(check_filters({.visitor = "example.com"}));
+    for (const char* const status : {"4", "40x", "xxx", "4040", "44xx"})
+        EXPECT_FALSE(check_filters({.status = status})) << status;
+}
+
+TEST(LoggedRequests, say_if_the_log_does_not_reach_back_far_enough) {
+    constexpr std::int64_t begin = 1'700'000'000;
+    RequestList list{.begins_at_ms = begin * 1000};
+    EXPECT_EQ(coverage_note(list, begin + 1), "the log has no matching requests");
+    for (const std::int64_t since : {begin - 1, std::int64_t{0}}) {
+        EXPECT_EQ(
+            coverage_note(list, since),
+            "the log has no matching requests, but it only goes back to 2023-11-14T22:13:20Z");
+    }
+    list.requests.emplace_back();
+    EXPECT_EQ(coverage_note(list, begin - 1), "the log only goes back to 2023-11-14T22:13:20Z");
+    EXPECT_EQ(coverage_note(list, 0), "");
+}
+
 TEST(LoggedRequests, stay_one_line_of_text_whatever_the_log_has) {
     const RequestFilter all(RequestQuery{});
     const std::string hostile = access_line("/\\u001b[2J\\n\x9b\xff");

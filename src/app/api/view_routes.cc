@@ -109,7 +109,11 @@ void requests_page(RequestLog* log, const admin::Request& request, const Reply& 
     auto given = request.query;
     admin::RequestQuery query{.site = given["site"],
                               .failures_only = given["failures"] == "true",
-                              .after = printable(given["after"])};
+                              .after = printable(given["after"]),
+                              .visitor = given["visitor"],
+                              .status = given["status"]};
+    if (const Result<void> valid = admin::check_filters(query); !valid)
+        return reply->send(admin::problem(400, valid.error().message));
     if (given.contains("lines"))
         query.lines = ascii::parse_integer<std::size_t>(given["lines"]).value_or(SIZE_MAX);
     if (query.lines > admin::listed_requests_max)

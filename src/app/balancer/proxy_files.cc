@@ -103,14 +103,20 @@ Result<ForeignSites> ProxyFiles::sites() const {
 Result<admin::RequestList> ProxyFiles::read_requests(const admin::RequestQuery& query) const {
     admin::RequestList list;
     const admin::RequestFilter filter(query);
+    std::string oldest_line;
     const auto take = [&](std::string_view line) {
         if (list.requests.size() == query.lines) return false;
+        if (line.starts_with('{')) oldest_line = line;
         if (auto request = filter(line)) list.requests.push_back(*std::move(request));
         return true;
     };
     const auto position = engine_->read_access_log(web_.access_log_path, query.after, take);
     if (!position) return tl::unexpected(position.error());
     list.position = *position;
+    if (query.after.empty() && list.requests.size() < query.lines) {
+        if (const auto oldest = admin::read_request(admin::parse_log_line(oldest_line)))
+            list.begins_at_ms = oldest->at_ms;
+    }
     std::ranges::reverse(list.requests);
     std::vector<admin::LoggedRequest*> failed;
     for (admin::LoggedRequest& each : list.requests)

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <memory>
 #include <thread>
+#include <utility>
 
 #include <fmt/format.h>
 #include <CLI/CLI.hpp>
@@ -29,7 +30,7 @@ constexpr const char* events_footer =
     "  scrimplb events --since 10m\n";
 
 constexpr const char* logs_footer =
-    "Run this on a balancer. Without a site, the command shows the node's recent log.\n"
+    "Run this on a balancer. Without a site or a filter, the command shows the node's recent log.\n"
     "Examples:\n"
     "  scrimplb logs shop.example.com -f\n"
     "  scrimplb logs shop.example.com/api --failures --since 2h\n";
@@ -83,12 +84,14 @@ int print_events(const LogWords& words, bool only_news) {
 
 Result<admin::RequestList> ask_requests(AdminOptions node, const admin::RequestQuery& query) {
     node.format = "json";
-    auto list = ask_node(node, fmt::format("/v1/requests?site={}&failures={}&lines={}&after={}",
-                                           subject_in_query(query.site), query.failures_only,
-                                           query.lines, percent_encoded(query.after)))
-                    .and_then([](const auto& answer) {
-                        return parse_struct<admin::RequestList>(answer.body);
-                    });
+    auto list =
+        ask_node(
+            node,
+            fmt::format("/v1/requests?site={}&failures={}&lines={}&after={}&visitor={}&status={}",
+                        subject_in_query(query.site), query.failures_only, query.lines,
+                        percent_encoded(query.after), percent_encoded(query.visitor), query.status))
+            .and_then(
+                [](const auto& answer) { return parse_struct<admin::RequestList>(answer.body); });
     return !list || list->fault.empty() ? list : fail(list->fault);
 }
 
@@ -101,21 +104,33 @@ int print_requests(LogWords words) {
         if (!list) return report_error(list.error().message);
         std::erase_if(list->requests,
                       [=](const auto& each) { return each.at_ms / 1000 < first_second; });
-        if (list->requests.size() == admin::listed_requests_max)
-            report_error("earlier requests may be left out: these are the last 1,000");
+        const std::string note = admin::coverage_note(*list, first_second);
+        if (!note.empty() && (!words.follow || !list->requests.empty())) report_error(note);
         if (!list->requests.empty() || !words.follow) {
             std::fputs((words.format == "json" ? admin::requests_json : admin::requests_text)(*list)
                            .c_str(),
                        stdout);
         }
         std::fflush(stdout);
-        if (!words.follow)
-            return list->requests.empty() ? report_error("the log has no matching requests", 0) : 0;
+        if (!words.follow) return 0;
         words.query.after = list->position;
         words.query.lines = admin::listed_requests_max;
         std::this_thread::sleep_for(follow_pause);
     }
     return 0;
+}
+
+int run_logs(LogWords words, bool has_lines) {
+    admin::RequestQuery& query = words.query;
+    if (query.site.empty() && !query.failures_only && query.status.empty() &&
+        query.visitor.empty()) {
+        return has_lines ? report_error("--lines requires site, or a filter", exit_usage)
+                         : print_events(words, false);
+    }
+    if (const Result<void> valid = admin::check_filters(query); !valid)
+        return report_error("--" + valid.error().message, exit_usage);
+    if (!has_lines && words.since != "0") query.lines = admin::listed_requests_max;
+    return print_requests(std::move(words));
 }
 
 }  // namespace
@@ -141,24 +156,22 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
                      [words] { return print_events(*words, words->format == "text"); }});
 
     CLI::App* const logs = add("logs", "Show a site's access log", logs_footer);
-    CLI::Option* const site =
-        logs->add_option("site", words->query.site, "A domain, a URL or an application")
-            ->type_name("SITE");
+    logs->add_option("site", words->query.site, "A domain, a URL or an application")
+        ->type_name("SITE");
     logs->add_flag("--failures", words->query.failures_only,
                    "Show only responses with status 500 or higher");
+    logs->add_option("--status", words->query.status,
+                     "Show only responses with this status, such as 404 or 4xx")
+        ->type_name("CODE");
+    logs->add_option("--visitor", words->query.visitor,
+                     "Show only requests from this IP address or network")
+        ->type_name("ADDRESS");
     const CLI::Option* const lines =
         logs->add_option("-n,--lines", words->query.lines,
                          "The number of requests to show (default: 20)")
             ->type_name("N")
-            ->transform(decimal_number)
-            ->needs(site);
-    verbs.push_back({logs, [words, lines] {
-                         if (words->query.site.empty() && !words->query.failures_only)
-                             return print_events(*words, false);
-                         if (lines->empty() && words->since != "0")
-                             words->query.lines = admin::listed_requests_max;
-                         return print_requests(*words);
-                     }});
+            ->transform(decimal_number);
+    verbs.push_back({logs, [words, lines] { return run_logs(*words, !lines->empty()); }});
 }
 
 }  // namespace scrimp::app
