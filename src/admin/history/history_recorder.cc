@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "problems/cluster_kinds.h"
+#include "problems/site_kinds.h"
 #include "text/text_format.h"
 
 namespace scrimp::admin {
@@ -12,6 +13,11 @@ namespace {
 constexpr std::size_t unsaved_hours_max = 24;
 constexpr std::size_t outage_cause_bytes_max = 300;
 constexpr Duration clock_jump_min = std::chrono::seconds{3};
+/// A backend's node restarts within this time.
+constexpr Duration interruption_max = std::chrono::minutes{1};
+/// Covers a reboot, and the time that a crash may have left unsaved.
+constexpr Duration resumed_gap_max = history_store_interval + std::chrono::minutes{5};
+constexpr int stores_per_outage_length = 10;
 
 SiteFigures totals_of(const proxy::TrafficFigures& traffic) {
     return {.requests = traffic.requests,
@@ -62,6 +68,7 @@ std::vector<SiteEvent> HistoryRecorder::sample(const Time& time, Duration gap_ma
         end_outage(each->first);
         each = tracked_.erase(each);
     }
+    end_interrupted(time.now, news);
     count_traffic(time.unix_now, sites);
     while (unsaved_.size() > unsaved_hours_max) unsaved_.erase(unsaved_.begin());
     merge_events(news);
@@ -80,11 +87,15 @@ void HistoryRecorder::sample_site(const Time& time, const Site& site,
         if (is_down && time.now < tracked.confirm_at) return;
         tracked.confirm_at = never;
         is_confirmed = is_down;
-        if (is_down) {
-            outages_[site.place] = {
-                .at = tracked.counted_until, .order = tracked.outage_order, .places = {site.place}};
-        }
+        if (is_down) confirm_outage(site.place, tracked);
         if (!is_down) tracked.counted_until = time.unix_now;
+    }
+    const bool is_undecided =
+        site.state == SiteState::Down || site.problem.is(problems::app_starting);
+    if (const auto found = interrupted_.find(site.place); found != interrupted_.end()) {
+        // After a start, a site seems to be up until the checks have found its problem again.
+        if (!is_undecided && !found->second.is_from_earlier_run) found->second.ends_at = time.now;
+        if (tracked.state == &SiteFigures::up) tracked.counted_until = time.unix_now;
     }
     count_time(site.place, tracked, time.unix_now);
     tracked.state = is_down                         ? &SiteFigures::down
@@ -105,8 +116,51 @@ void HistoryRecorder::sample_site(const Time& time, const Site& site,
     if (is_confirmed) news.push_back(outage);
     outage.until = time.unix_now;
     if (is_down) return;
-    news.push_back(outage);
-    end_outage(site.place);
+    interrupted_[site.place] = {std::move(outage),
+                                is_undecided ? time.now + interruption_max : time.now};
+    outages_.erase(found);
+}
+
+void HistoryRecorder::confirm_outage(const std::string& place, const Tracked& tracked) {
+    SiteEvent& outage = outages_[place] = {.at = tracked.counted_until,
+                                           .order = tracked.outage_order,
+                                           .has_ended = false,
+                                           .places = {place}};
+    if (const auto earlier = interrupted_.extract(place)) {
+        outage.at = earlier.mapped().outage.at;
+        outage.order = earlier.mapped().outage.order;
+    }
+}
+
+/// An outage waits beyond its time while its site is down again but not yet confirmed.
+void HistoryRecorder::end_interrupted(Instant now, std::vector<SiteEvent>& news) {
+    std::erase_if(interrupted_, [&](const auto& each) {
+        const auto& [place, interrupted] = each;
+        const auto tracked = tracked_.find(place);
+        if (now < interrupted.ends_at ||
+            (tracked != tracked_.end() && tracked->second.confirm_at != never)) {
+            return false;
+        }
+        SiteEvent outage = interrupted.outage;
+        outage.has_ended = true;
+        if (!interrupted.is_from_earlier_run) news.push_back(outage);
+        keep_event(std::move(outage));
+        return true;
+    });
+}
+
+void HistoryRecorder::resume(const Time& time, std::span<const SiteEvent> stored) {
+    for (const SiteEvent& event : stored) {
+        if (event.kind != SiteEvent::Kind::Outage) continue;
+        const std::chrono::seconds gap{time.unix_now - event.until};
+        const bool may_continue = !event.has_ended && gap >= Duration() && gap <= resumed_gap_max;
+        for (const std::string& place : event.places) {
+            interrupted_.erase(place);
+            if (!may_continue || outages_.contains(place)) continue;
+            Interrupted& added = interrupted_[place] = {event, time.now + first_outage_min, true};
+            added.outage.places = {place};
+        }
+    }
 }
 
 void HistoryRecorder::count_time(const std::string& place, Tracked& tracked, std::int64_t until) {
@@ -135,7 +189,10 @@ void HistoryRecorder::count_traffic(std::int64_t unix_now, std::span<const Site>
 }
 
 void HistoryRecorder::end_outage(const std::string& place) {
-    if (auto outage = outages_.extract(place)) keep_event(std::move(outage.mapped()));
+    auto outage = outages_.extract(place);
+    if (!outage) return;
+    outage.mapped().has_ended = true;
+    keep_event(std::move(outage.mapped()));
 }
 
 void HistoryRecorder::add_event(SiteEvent event) {
@@ -161,10 +218,21 @@ std::map<std::string, std::int64_t> HistoryRecorder::ongoing() const {
     return began;
 }
 
+Duration HistoryRecorder::store_pause(std::int64_t unix_now) const {
+    Duration pause = history_store_interval;
+    for (const auto& [place, outage] : outages_) {
+        const std::chrono::seconds share{(unix_now - outage.at) / stores_per_outage_length};
+        pause = std::min<Duration>(pause, share);
+    }
+    return std::max(pause, event_store_pause);
+}
+
 HourRecords HistoryRecorder::unsaved() const {
     HourRecords records = unsaved_;
     for (const auto& [place, outage] : outages_)
         records[outage.until / hour_seconds].events.push_back(outage);
+    for (const auto& [place, each] : interrupted_)
+        records[each.outage.until / hour_seconds].events.push_back(each.outage);
     return records;
 }
 

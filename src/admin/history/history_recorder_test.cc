@@ -28,6 +28,20 @@ class RecordedHistory : public testing::Test {
         return stored.sites[site.place];
     }
 
+    /// Starts another process, which knows only what total() has stored.
+    void restart(int seconds) {
+        time = {time.now + std::chrono::seconds{seconds}, time.unix_now + seconds};
+        recorder = {};
+        recorder.resume(time, stored.events);
+    }
+    std::vector<std::int64_t> outage_lengths() {
+        total();
+        std::vector<std::int64_t> lengths;
+        lengths.reserve(stored.events.size());
+        for (const SiteEvent& each : stored.events) lengths.push_back(each.until - each.at);
+        return lengths;
+    }
+
     HistoryRecorder recorder;
     HistoryRecorder::Time time{{}, (500'000 * hour_seconds) - 50};
     Site site{.application = "shop", .place = "shop.example:443"};
@@ -44,6 +58,63 @@ TEST_F(RecordedHistory, has_one_outage_across_hours_and_writes) {
     ASSERT_EQ(stored.events.size(), 1U);
     EXPECT_EQ(as_logged(stored.events[0]).text,
               "shop.example was down for 60 s. nginx is not responding.");
+}
+
+TEST_F(RecordedHistory, stores_an_outage_while_it_lasts_and_less_often_as_it_grows) {
+    pass(30, SiteState::Up);
+    EXPECT_EQ(recorder.store_pause(time.unix_now), 15min);
+    pass(95, SiteState::Down);
+    EXPECT_EQ(recorder.store_pause(time.unix_now), 10s);
+    pass(506, SiteState::Down);
+    EXPECT_EQ(recorder.store_pause(time.unix_now), 1min);
+    EXPECT_EQ(recorder.store_pause(time.unix_now + 86'400), 15min);
+}
+
+TEST_F(RecordedHistory, continues_an_outage_after_a_restart_in_which_the_site_seems_up) {
+    pass(31, SiteState::Up);
+    pass(95, SiteState::Down);
+    const std::uint64_t up_before = total().up;
+    restart(10);
+    pass(5, SiteState::Up);
+    pass(40, SiteState::Down);
+    EXPECT_EQ(total().up, up_before);
+    pass(1, SiteState::Up);
+    EXPECT_EQ(outage_lengths(), std::vector<std::int64_t>{150});
+}
+
+TEST_F(RecordedHistory, does_not_continue_an_outage_that_has_ended_or_is_long_ago) {
+    pass(30, SiteState::Up);
+    pass(31, SiteState::Down);
+    total();
+    restart(10);
+    pass(30, SiteState::Up);
+    total();
+    restart(10);
+    pass(41, SiteState::Down);
+    total();
+    restart(3600);
+    pass(51, SiteState::Down);
+    EXPECT_EQ(outage_lengths(), (std::vector<std::int64_t>{30, 40, 50}));
+}
+
+TEST_F(RecordedHistory, continues_an_outage_after_a_short_drain_but_not_after_maintenance) {
+    const auto take_out = [this](int seconds) {
+        site.is_planned = true;
+        for (int i = 0; i < seconds; ++i) {
+            time = {time.now + 1s, time.unix_now + 1};
+            recorder.sample(time, 10s, {&site, 1});
+        }
+    };
+    pass(30, SiteState::Up);
+    pass(20, SiteState::Down);
+    take_out(5);
+    pass(20, SiteState::Down);
+    take_out(120);
+    pass(10, SiteState::Down);
+    take_out(5);
+    pass(1, SiteState::Up);
+    pass(4, SiteState::Down);
+    EXPECT_EQ(outage_lengths(), (std::vector<std::int64_t>{45, 10, 3}));
 }
 
 TEST_F(RecordedHistory, keeps_the_order_of_events_within_a_second) {

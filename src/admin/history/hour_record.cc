@@ -21,6 +21,9 @@ static void visit_fields(StructFields& json, SiteEvent& event) {
     json.unless_empty("order", event.order);
     json.check(json.named("kind", event.kind, SiteEvent::Kind::Access));
     json.unless_empty("until", event.until);
+    bool is_open = !event.has_ended;
+    json.unless_empty("open", is_open);
+    event.has_ended = !is_open;
     json.unless_empty("code", event.code);
     json.required("text", event.text, any_text);
     json.required("places", event.places);

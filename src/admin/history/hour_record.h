@@ -40,6 +40,7 @@ struct SiteEvent {
     std::uint64_t order = 0;  ///< Orders the events that began within the same second.
     Kind kind = Kind::Outage;
     std::int64_t until = 0;  ///< When an outage was last observed.
+    bool has_ended = true;   ///< False if an outage may have continued after `until`.
     std::string code{};
     std::string text{};
     std::vector<std::string> places{};  ///< See Site::place.

@@ -23,9 +23,6 @@ constexpr int sample_speedup = 4;
 /// While no site is down, each site adds this much more. A change still ends the wait.
 constexpr Duration quiet_interval_per_site = std::chrono::milliseconds{100};
 constexpr Duration sample_delay_max = std::chrono::seconds{10};
-constexpr Duration history_store_interval = std::chrono::minutes{15};
-/// An event is stored sooner, because a power cut may follow it.
-constexpr Duration event_store_pause = std::chrono::seconds{10};
 /// Reads share a thread with the writes of the node's state.
 constexpr int history_reads_max = 4;
 
@@ -40,13 +37,16 @@ HistoryDriver::HistoryDriver(boost::asio::io_context& loop, const AdminSources& 
       interval_(sample_interval),
       pause_(sample_interval),
       sampled_at_(runtime::now()),
-      store_at_(sampled_at_ + history_store_interval),
+      store_at_(sampled_at_ + admin::history_store_interval),
       timer_(loop, [this](Instant now) { sample(now); }) {
     const Config& config = sources.live.config();
     if (!config.state_dir.empty())
         folder_ = runtime::state::uptime.path(config.state_dir, config.state_name());
     calls.serve(service::deployed_topic, [this](const std::string& from, const Json& body,
                                                 const auto&) { handle_deployment(from, body); });
+    read({runtime::unix_seconds(), 2, {}, false}, [this](const Result<admin::HistoryView>& view) {
+        if (view) recorder_.resume({runtime::now(), runtime::unix_seconds()}, view->events());
+    });
     touch();
 }
 
@@ -69,6 +69,8 @@ void HistoryDriver::sample(Instant now) {
     interval_ = sample_interval + (sample_interval_per_site * size);
     pause_ = interval_ + (quiet_interval_per_site * (is_quiet ? size : 0));
     recorder_.has_suspicion() || news_.has_pending() ? touch() : timer_.arm(now + pause_);
+    if (!recorder_.ongoing().empty())
+        store_at_ = std::min(store_at_, stored_at_ + recorder_.store_pause(status.now));
     if (now >= store_at_ && !is_storing_) store();
 }
 
@@ -103,12 +105,12 @@ void HistoryDriver::handle_deployment(const std::string& backend, const Json& bo
 void HistoryDriver::report(const admin::SiteEvent& event) {
     admin::Event logged = admin::as_logged(event);
     budget_.info(logged.text, std::move(logged.fields));
-    store_at_ = std::min(store_at_, stored_at_ + event_store_pause);
+    store_at_ = std::min(store_at_, stored_at_ + admin::event_store_pause);
 }
 
 void HistoryDriver::store() {
     stored_at_ = runtime::now();
-    store_at_ = stored_at_ + history_store_interval;
+    store_at_ = stored_at_ + admin::history_store_interval;
     if (folder_.empty()) return;
     const auto records = std::make_shared<admin::HourRecords>(recorder_.take());
     if (records->empty()) return;

@@ -82,9 +82,12 @@ void send_earlier_events(const HistoryQuery& query, const admin::EventLog& log,
         }
         for (const admin::SiteEvent& each : view->events()) {
             admin::Event event = admin::as_logged(each, view->is_ongoing(each));
+            // The end of an outage from before a restart is logged too.
+            const bool may_be_logged =
+                each.at == end || (each.until >= end && !view->is_ongoing(each));
             const bool is_earlier =
-                each.at < end || (each.at == end &&
-                                  std::ranges::count(logged, event.text, &admin::Event::text) == 0);
+                each.at <= end && (!may_be_logged || std::ranges::count(logged, event.text,
+                                                                        &admin::Event::text) == 0);
             if (is_earlier && std::max(each.at, each.until) >= now - query.seconds)
                 events.push_back(std::move(event));
         }
