@@ -100,6 +100,12 @@ inline constexpr ProblemKind dns_record_lost{
     "CDN, list its networks in `trusted-proxies`. If the site has moved, remove it with `scrimplb "
     "unserve`."};
 
+inline constexpr ProblemKind redirect_loop{
+    "redirect-loop", ProblemSeverity::Error, "A tunnel or CDN causes a redirect loop",
+    "A proxy in front of the balancer, such as cloudflared, terminates TLS and connects to port "
+    "80, which redirects to HTTPS again. Browsers show ERR_TOO_MANY_REDIRECTS. Add that proxy to "
+    "`trusted-proxies`."};
+
 inline constexpr ProblemKind site_without_backend{
     "site-without-backend", ProblemSeverity::Error, "No backend serves the site",
     "The site's last backend has stopped or no longer announces it. Visitors receive 503; their "
@@ -200,6 +206,6 @@ inline constexpr std::array site_kinds{
     &site_drained,      &site_conflict,        &site_not_allowed,     &site_rejected,
     &guards_differ,     &auth_allows_everyone, &standby_active,       &failback_needed,
     &standby_down,      &maintenance,          &option_superseded,    &option_conflict,
-    &balancers_differ,  &app_untrusted,        &lan_rejected};
+    &balancers_differ,  &app_untrusted,        &lan_rejected,         &redirect_loop};
 
 }  // namespace scrimp::problems

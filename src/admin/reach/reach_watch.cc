@@ -31,13 +31,17 @@ ReachWatch::ReachWatch(std::string self, const proxy::RenderOptions& web, Baseli
 bool ReachWatch::set_table(const service::RoutingTable& table) {
     std::map<std::pair<std::string, Port>, std::pair<std::set<std::string>, bool>> hosts;
     std::set<std::string> names;
+    std::set<std::string> not_redirected;
     std::set<Port> ports{{http_port_, false}, {https_port_, false}};
     for (const service::Route& route : table.routes) {
         const service::Application& application = route.application;
         const Port port{application.listen_port, application.protocol == service::Protocol::Udp};
         ports.insert(port);
+        const bool is_plain = port.first == http_port_;
+        const bool is_passthrough = application.options->tls_passthrough.value_or(false);
         for (const service::Domain& domain : application.domains) {
             names.insert(service::sample_host_of(domain.text()));
+            if (is_plain || is_passthrough) not_redirected.insert(domain.text());
             auto& [backends, is_probed] = hosts[{domain.text(), port}];
             // A connection to a TCP site would reach its application, and a firewall may repeat an
             // allow list.
@@ -51,16 +55,29 @@ bool ReachWatch::set_table(const service::RoutingTable& table) {
     hosts_.reserve(hosts.size());
     std::set<service::Shared<std::set<std::string>>> groups;
     for (auto& [key, host] : hosts) {
+        const bool redirects = http_port_ != 0 && key.second == Port{https_port_, false} &&
+                               !not_redirected.contains(key.first);
         hosts_.push_back({.domain = key.first,
                           .port = key.second,
                           .backends = *groups.emplace(std::move(host.first)).first,
-                          .is_probed = host.second});
+                          .is_probed = host.second,
+                          .redirects_to_https = redirects});
     }
     ports.erase({0, false});
     std::erase_if(rules_, [&ports](const auto& each) { return !ports.contains(each.first); });
     for (const Port& port : ports)
         has_new_port_ |= rules_.try_emplace(port, PortRules{port.first, port.second}).second;
     return domains_.set_domains(names) || has_new_port_;
+}
+
+void ReachWatch::select_loop_domains() {
+    std::set<std::string> selected;
+    for (const Host& host : hosts_) {
+        if (!host.redirects_to_https) continue;
+        const DomainWatch::State& state = domains_.state(service::sample_host_of(host.domain));
+        if (state.not_own) selected.insert(host.domain);
+    }
+    loops_.set_domains(selected);
 }
 
 FirewallRules ReachWatch::ports() const {
@@ -175,6 +192,8 @@ Barrier ReachWatch::barrier_of(const Host& host, const std::set<std::string>& ow
         if (found->second.failures == reach_failures_min)
             unreachable = probe_problem(found->first, found->second);
     }
+    if (Problem loop = host.redirects_to_https ? loops_.problem(domain, self_) : Problem())
+        return {domain, port.first, port.second, std::move(loop), has_own_address};
     if (Problem closed = firewall_problem(state, port))
         return {domain, port.first, port.second, std::move(closed)};
     if (unreachable) return {domain, port.first, port.second, std::move(unreachable), is_reached};

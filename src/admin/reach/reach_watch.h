@@ -1,6 +1,6 @@
 // Combines the checks of DNS, of the firewall and from backends into the barriers of each site.
 //
-// A check raises an alarm only if it has passed before (baseline.h).
+// A check raises an alarm only if it has passed before (baseline.h). A redirect loop always does.
 #pragma once
 
 #include <map>
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "admin/reach/domain_watch.h"
+#include "admin/reach/loop_watch.h"
 #include "proxy/generator/generator.h"
 
 namespace scrimp::admin {
@@ -22,6 +23,9 @@ class ReachWatch {
     /// Returns true if a domain or a port has not been checked yet.
     bool set_table(const service::RoutingTable& table);
     [[nodiscard]] DomainWatch& domains() { return domains_; }
+    [[nodiscard]] LoopWatch& loops() { return loops_; }
+    /// Call after the lookups. Passes the domains that may be behind another proxy to loops().
+    void select_loop_domains();
 
     /// Returns the ports whose rules are needed.
     [[nodiscard]] FirewallRules ports() const;
@@ -50,6 +54,7 @@ class ReachWatch {
         Port port{};
         service::Shared<std::set<std::string>> backends{};  ///< Many hosts have the same.
         bool is_probed = false;
+        bool redirects_to_https = false;
     };
     struct Outcome {
         std::string backend{};
@@ -71,6 +76,7 @@ class ReachWatch {
     std::uint16_t public_https_port_;
     Baseline& baseline_;
     DomainWatch domains_;
+    LoopWatch loops_;
     std::vector<Host> hosts_;  ///< Sorted by domain and port.
     std::map<Port, PortRules> rules_;
     bool has_new_port_ = false;

@@ -64,6 +64,49 @@ TEST_F(WatchedReach, a_hosts_file_does_not_confirm_a_deleted_record) {
     EXPECT_EQ(code(), "dns-record-lost");
 }
 
+TEST_F(WatchedReach, looks_for_a_loop_only_behind_another_address) {
+    const Instant now{std::chrono::hours{1}};
+    resolve({own});
+    watch.select_loop_domains();
+    EXPECT_FALSE(watch.loops().next_check(now, true));
+    resolve({"198.51.100.1"}, true);
+    watch.select_loop_domains();
+    EXPECT_EQ(watch.loops().next_check(now, false), "shop.example");
+    watch.loops().handle_check(now, "shop.example", {true, *parse_ip("127.0.0.1")}, {});
+    EXPECT_EQ(code(), "redirect-loop");
+    resolve({own});
+    watch.select_loop_domains();
+    EXPECT_EQ(code(), "");
+}
+
+TEST(LoopWatch, repeats_a_check_sooner_for_a_loop_or_an_operator) {
+    const Instant now{std::chrono::hours{1}};
+    const Instant soon = now + std::chrono::minutes{1};
+    LoopWatch watch;
+    watch.set_domains({"a.example"});
+    watch.handle_check(now, "a.example", {}, {});
+    EXPECT_FALSE(watch.next_check(soon, true));
+    EXPECT_TRUE(watch.next_check(soon + loop_check_interval, false));
+    watch.handle_check(now, "a.example", {.is_connected = true}, {});
+    EXPECT_FALSE(watch.next_check(soon, false));
+    EXPECT_TRUE(watch.next_check(soon, true));
+    watch.handle_check(now, "a.example", {true, *parse_ip("127.0.0.1")}, {});
+    EXPECT_FALSE(watch.next_check(now, true));
+    EXPECT_TRUE(watch.next_check(now + std::chrono::seconds{1}, false));
+}
+
+TEST(LoopWatch, suggests_trust_only_for_a_private_address_that_lacks_it) {
+    const auto fix_for = [](std::string_view address, const std::vector<Network>& trusted) {
+        LoopWatch watch;
+        watch.set_domains({"a.example"});
+        watch.handle_check({}, "a.example", {true, *parse_ip(address)}, trusted);
+        return watch.problem("a.example", "lb1").fix;
+    };
+    EXPECT_NE(fix_for("172.18.0.2", {}).find("--add 172.18.0.2`"), std::string::npos);
+    EXPECT_TRUE(fix_for("198.51.100.1", {}).starts_with("Make the CDN connect with HTTPS"));
+    EXPECT_TRUE(fix_for("172.18.0.2", private_networks()).starts_with("Make that proxy send"));
+}
+
 TEST_F(WatchedReach, reports_nothing_that_has_never_worked) {
     firewall("closed", "closed");
     resolve({});

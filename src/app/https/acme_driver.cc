@@ -56,6 +56,15 @@ void warn_without_socket(const AcmeDriver& acme, const LoadBalancerConfig& given
         std::to_string(runtime::socket_path_bytes_max) + " bytes, and restart");
 }
 
+/// Returns the client's address if the proxy has received the request as plain HTTP.
+std::optional<Endpoint> plain_client_of(const admin::Request& request) {
+    const auto scheme = request.headers.find("x-forwarded-proto");
+    const auto client = request.headers.find("x-forwarded-for");
+    if (scheme == request.headers.end() || client == request.headers.end()) return std::nullopt;
+    const Result<Endpoint> address = parse_ip(client->second);
+    return address && scheme->second == "http" ? std::optional(*address) : std::nullopt;
+}
+
 }  // namespace
 
 AcmeDriver::AcmeDriver(boost::asio::io_context& loop, const std::string& node_name,
@@ -103,7 +112,13 @@ void AcmeDriver::answer(const admin::Request& request,
                 : std::nullopt;
     const std::string type(admin::text_type);
     if (!found) return reply->send({.status = 404, .content_type = type, .body = "not here\n"});
+    if (request.path == watched_path_) plain_client_ = plain_client_of(request);
     reply->send({.content_type = type, .body = std::string(*found)});
+}
+
+void AcmeDriver::watch(std::string token) {
+    watched_path_ = std::string(challenge_path) + std::move(token);
+    plain_client_.reset();
 }
 
 void AcmeDriver::handle_event(const swim::MemberEvent& event) {

@@ -8,12 +8,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
 
 #include "app/config/config.h"
+#include "base/endpoint.h"
 #include "runtime/http/server.h"
 #include "runtime/loop/timer.h"
 #include "service/queries/acme.h"
@@ -48,6 +50,10 @@ class AcmeDriver {
     /// returns.
     void add(const service::Challenge& challenge, Settled settled);
     void remove(const std::string& token);
+    /// Begins to watch how requests for this token reach the proxy, instead of the previous token.
+    void watch(std::string token);
+    /// Returns the address from which the watched token was last requested without HTTPS, if any.
+    [[nodiscard]] const std::optional<Endpoint>& plain_client() const { return plain_client_; }
     /// Removes the socket file.
     void close() { server_.reset(); }
 
@@ -64,6 +70,8 @@ class AcmeDriver {
     std::unique_ptr<service::AcmeStore> store_;    ///< Null on a backend.
     std::multimap<std::string, Settled> waiting_;  ///< By token.
     std::unique_ptr<runtime::HttpServer> server_;
+    std::string watched_path_;
+    std::optional<Endpoint> plain_client_;
     runtime::DeadlineTimer timer_;
 };
 

@@ -24,6 +24,7 @@ constexpr Duration reach_response_timeout = std::chrono::milliseconds{1500};
 constexpr Duration reach_fetch_timeout = std::chrono::seconds{30};
 constexpr Duration probe_call_timeout = std::chrono::seconds{10};
 constexpr int visits_per_round = 5;
+constexpr int loop_checks_per_round = 10;
 
 std::set<std::string> interface_addresses() {
     std::set<std::string> own{"127.0.0.1", "::1"};
@@ -77,7 +78,7 @@ void ReachDriver::begin_round(Instant now) {
     if (!watch_.set_table(table) && now < due_) return timer_.arm(due_);
     is_running_ = true;
     began_at_ = now;
-    visits_ = 0;
+    visits_ = loop_checks_ = 0;
     timer_.arm(never);
     own_addresses_ = interface_addresses();
     const bool is_blocked = std::ranges::any_of(barriers_, [](const admin::Barrier& each) {
@@ -109,6 +110,15 @@ void ReachDriver::fetch(std::string_view job, std::string request,
     });
 }
 
+void ReachDriver::run_step(const service::StepRequest& step,
+                           std::function<void(const service::StepResult&)> done) {
+    fetch(service::acme_argument, service::encode_step(step),
+          [done = std::move(done)](const Result<std::string>& output) {
+              done(output.and_then(service::parse_step_result)
+                       .value_or(service::StepResult{service::StepFate::Unavailable}));
+          });
+}
+
 void ReachDriver::look_up() {
     const service::Lookups asked = watch_.domains().next_lookups(runtime::now());
     fetch(service::resolve_argument, json_text(struct_json(asked)),
@@ -118,6 +128,7 @@ void ReachDriver::look_up() {
                   if (!found) each.error = found.error().message;
                   watch_.domains().handle_lookup(runtime::now(), each, own_addresses_);
               }
+              watch_.select_loop_domains();
               publish();
               visit_next();
           });
@@ -125,7 +136,8 @@ void ReachDriver::look_up() {
 
 void ReachDriver::visit_next() {
     const std::optional<std::string> domain = watch_.domains().next_visit();
-    domain && !parts_.proxy.is_silent() && ++visits_ <= visits_per_round ? visit(*domain) : probe();
+    if (domain && !parts_.proxy.is_silent() && ++visits_ <= visits_per_round) return visit(*domain);
+    check_next_loop();
 }
 
 void ReachDriver::visit(const std::string& domain) {
@@ -141,21 +153,62 @@ void ReachDriver::visit(const std::string& domain) {
     parts_.acme.add(
         {step.proof.token, step.proof.answer},
         [this, step, is_cdn](bool is_published, const std::string&) {
-            fetch(service::acme_argument, service::encode_step(step),
-                  [this, step, is_cdn, is_published](const Result<std::string>& output) {
-                      const service::StepResult result =
-                          output.and_then(service::parse_step_result)
-                              .value_or(service::StepResult{service::StepFate::Unavailable});
-                      parts_.acme.remove(step.proof.token);
-                      admin::VisitedAddresses facts{own_addresses_, parts_.has_other_balancers()};
-                      if (!is_cdn) facts.silent = result.silent;
-                      if (!is_cdn && is_published) facts.foreign = result.foreign;
-                      watch_.domains().handle_visit(
-                          runtime::now(), step.domain,
-                          admin::visit_verdict(result.fate, is_cdn, is_published), facts);
-                      visit_next();
-                  });
+            run_step(step, [this, step, is_cdn, is_published](const service::StepResult& result) {
+                parts_.acme.remove(step.proof.token);
+                admin::VisitedAddresses facts{own_addresses_, parts_.has_other_balancers()};
+                if (!is_cdn) facts.silent = result.silent;
+                if (!is_cdn && is_published) facts.foreign = result.foreign;
+                watch_.domains().handle_visit(
+                    runtime::now(), step.domain,
+                    admin::visit_verdict(result.fate, is_cdn, is_published), facts);
+                visit_next();
+            });
         });
+}
+
+void ReachDriver::check_next_loop() {
+    const std::optional<std::string> domain =
+        watch_.loops().next_check(began_at_, /*is_requested=*/!waiting_.empty());
+    // If the proxy did not respond to the challenge, the request would reach the application.
+    const bool serves_challenges = parts_.acme.answers() && !parts_.proxy.is_silent() &&
+                                   parts_.config.load_balancer_config.generator != "custom";
+    if (domain && serves_challenges && ++loop_checks_ <= loop_checks_per_round)
+        return check_loop(*domain);
+    probe();
+}
+
+void ReachDriver::check_loop(const std::string& domain) {
+    const service::StepRequest step{
+        .step = service::OrderStep::FindLoop,
+        .domain = domain,
+        .proof = random_proof(),
+        .addresses = *watch_.domains().state(service::sample_host_of(domain)).not_own};
+    parts_.acme.watch(step.proof.token);
+    parts_.acme.add({step.proof.token, step.proof.answer}, [this, step](bool, const std::string&) {
+        run_step(step, [this, step](const service::StepResult& result) {
+            parts_.acme.remove(step.proof.token);
+            if (const auto front = parts_.acme.plain_client()) return confirm_loop(step, *front);
+            const bool is_connected = result.fate != service::StepFate::Unreachable;
+            // Further timeouts would delay the rest of the round.
+            if (!is_connected) loop_checks_ = loop_checks_per_round;
+            end_loop_check(step.domain, {.is_connected = is_connected});
+        });
+    });
+}
+
+/// The other proxy may send only challenges to the HTTP port.
+void ReachDriver::confirm_loop(service::StepRequest step, const Endpoint& front) {
+    step.proof = {};
+    run_step(step, [this, domain = step.domain, front](const service::StepResult& result) {
+        const bool loops = result.fate == service::StepFate::Done;
+        end_loop_check(domain, {true, loops ? std::optional(front) : std::nullopt});
+    });
+}
+
+void ReachDriver::end_loop_check(const std::string& domain, const admin::LoopCheck& check) {
+    watch_.loops().handle_check(began_at_, domain, check,
+                                parts_.config.load_balancer_config.render.trusted_proxies);
+    check_next_loop();
 }
 
 void ReachDriver::probe() {

@@ -1,4 +1,5 @@
-// Runs the checks of admin::ReachWatch on a balancer, in rounds: firewall, DNS, visits and probes.
+// Runs the checks of admin::ReachWatch on a balancer, in rounds: firewall, DNS, visits, redirect
+// loops and probes.
 #pragma once
 
 #include <functional>
@@ -48,11 +49,17 @@ class ReachDriver {
     void look_up();
     void visit_next();
     void visit(const std::string& domain);
+    void check_next_loop();
+    void check_loop(const std::string& domain);
+    void confirm_loop(service::StepRequest step, const Endpoint& front);
+    void end_loop_check(const std::string& domain, const admin::LoopCheck& check);
     void probe();
     void end_round();
     void publish();
     void fetch(std::string_view job, std::string request,
                std::function<void(const Result<std::string>&)> done);
+    void run_step(const service::StepRequest& step,
+                  std::function<void(const service::StepResult&)> done);
 
     Parts parts_;
     std::string path_;  ///< Empty if the baseline is not stored.
@@ -65,7 +72,8 @@ class ReachDriver {
     std::optional<runtime::Command> command_;
     bool is_running_ = false;
     bool is_touched_ = false;
-    int visits_ = 0;  ///< In this round.
+    int visits_ = 0;       ///< In this round.
+    int loop_checks_ = 0;  ///< In this round.
     Instant began_at_ = Instant::min();
     Instant due_ = Instant::min();
     Instant firewall_due_ = Instant::min();

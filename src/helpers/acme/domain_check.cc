@@ -79,6 +79,27 @@ service::StepResult visit_addresses(const service::StepRequest& step) {
 
 }  // namespace
 
+service::StepResult find_redirect_loop(const service::StepRequest& step) {
+    HttpClient client(check_longest, TimeLimit::Fixed);
+    const std::string url =
+        "https://" + service::sample_host_of(step.domain) +
+        (step.proof.token.empty() ? "/" : std::string(challenge_path) + step.proof.token);
+    for (const std::string& each : step.addresses) {
+        const Result<Endpoint> address = parse_ip(each);
+        if (!address) continue;
+        const auto response = client.send({.url = url,
+                                           .connect_to = address->host_text() + ":",
+                                           .trusts_anybody = true,
+                                           .head_only = true,
+                                           .direct = true,
+                                           .connect_timeout = check_longest / 4});
+        if (!client.connected()) continue;
+        return {response && response->header("location") == url ? StepFate::Done
+                                                                : StepFate::Uncertain};
+    }
+    return {StepFate::Unreachable};
+}
+
 service::StepResult check_domain(const service::StepRequest& step) {
     const bool is_visit = step.step == service::OrderStep::Visit;
     if (is_visit && !step.addresses.empty()) return visit_addresses(step);

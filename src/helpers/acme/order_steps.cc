@@ -192,6 +192,7 @@ StepResult perform_step(const StepRequest& step) {
     using enum service::OrderStep;
     if (step.step == Publish || step.step == Withdraw) return change_challenge(step);
     if (step.step == Await) return ask_name_servers(step);
+    if (step.step == FindLoop) return find_redirect_loop(step);
     if (step.step != Check && step.step != Visit) return ask_authority(step);
     StepResult result = check_domain(step);
     if (step.step == Visit) return result;

@@ -13,5 +13,7 @@ namespace scrimp::helpers {
 [[nodiscard]] Result<std::string> make_order_step(std::string_view request);
 /// The steps Check and Visit.
 [[nodiscard]] service::StepResult check_domain(const service::StepRequest& step);
+/// The step FindLoop. It uses the first address that accepts a connection.
+[[nodiscard]] service::StepResult find_redirect_loop(const service::StepRequest& step);
 
 }  // namespace scrimp::helpers

@@ -286,11 +286,16 @@ class CaddyRenderer {
     /// The daemon answers for all domains, whichever node requested the certificate. Challenges
     /// that it does not know continue with the next route.
     void challenges() {
-        json_.raw(fmt::format(R"({{"match": [{{"method": ["GET"], "path": ["{}*"]}}], "handle": )"
-                              R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}], )"
-                              R"("handle_response": [{{"match": {{"status_code": [4, 5]}}, )"
-                              R"("routes": [{{"handle": [{{"handler": "vars"}}]}}]}}]}}]}})",
-                              challenge_path, json_string("unix/" + options_.challenge_socket)));
+        // The daemon detects a redirect loop by this header.
+        const std::string_view scheme = caddy_request(options_).scheme;
+        json_.raw(
+            fmt::format(R"({{"match": [{{"method": ["GET"], "path": ["{}*"]}}], "handle": )"
+                        R"([{{"handler": "reverse_proxy", "upstreams": [{{"dial": {}}}], )"
+                        R"("headers": {{"request": {{"set": {{"X-Forwarded-Proto": ["{}"]}}}}}}, )"
+                        R"("handle_response": [{{"match": {{"status_code": [4, 5]}}, )"
+                        R"("routes": [{{"handle": [{{"handler": "vars"}}]}}]}}]}}]}})",
+                        challenge_path, json_string("unix/" + options_.challenge_socket),
+                        scheme.empty() ? "{http.request.scheme}" : scheme));
     }
 
     [[nodiscard]] std::string admin_address() const {

@@ -667,14 +667,19 @@ void write_closed_place(Text& text, std::string_view location, const service::Ro
     text.close();
 }
 
-void write_challenges(Text& text, std::string_view socket) {
+void write_challenges(Text& text, const RenderOptions& options) {
     text.open(fmt::format("location ^~ {}", challenge_path));
-    text.line(fmt::format("proxy_pass http://unix:{};", socket));
+    text.line(fmt::format("proxy_pass http://unix:{};", options.challenge_socket));
     write_counted_site(text, "");  // A site at its limit must still renew its certificate.
     // No guard applies here, and nginx would save a larger body to the disk.
     text.line("client_max_body_size 8k;");
-    // The daemon needs only the path.
+    // The daemon needs only the path, and these two headers to detect a redirect loop.
     text.line("proxy_pass_request_headers off;");
+    const bool trusts = !options.trusted_proxies.empty();
+    text.line(fmt::format("proxy_set_header X-Forwarded-Proto {};",
+                          trusts ? nginx_request(options, false).scheme : "$scheme"));
+    text.line(fmt::format("proxy_set_header X-Forwarded-For {};",
+                          trusts ? "$realip_remote_addr" : "$remote_addr"));
     text.line("proxy_pass_request_body off;");
     text.line("proxy_set_header Content-Length '';");
     // The daemon is on this host. It answers within a millisecond or, when flooded, too late to

@@ -110,8 +110,8 @@ void write_closed_place(Text& text, std::string_view location, const service::Ro
 /// Takes the requests that the daemon cannot answer.
 inline constexpr std::string_view not_ours_location = "@scrimp_not_ours";
 
-/// The server block must have not_ours_location too. `socket` may contain letters and /._-+@,=~
-/// only.
-void write_challenges(Text& text, std::string_view socket);
+/// The server block must have not_ours_location too. The challenge socket's path may contain
+/// letters and /._-+@,=~ only.
+void write_challenges(Text& text, const RenderOptions& options);
 
 }  // namespace scrimp::proxy

@@ -300,7 +300,7 @@ class Renderer {
         generation_location();
         identity_location();
         const bool challenges = has_challenges(options_.http_port);
-        if (challenges) write_challenges(text_, options_.challenge_socket);
+        if (challenges) write_challenges(text_, options_);
         if (found != domains_.shared.end()) {
             mapped_sites(options_.http_port, !leads.empty(), to_tls);
             write_redirect_to_tls(text_, options_, to_tls_location, options_.https_port);
@@ -415,7 +415,7 @@ class Renderer {
             generation_location();
             identity_location();
         }
-        if (has_challenges(port)) write_challenges(text_, options_.challenge_socket);
+        if (has_challenges(port)) write_challenges(text_, options_);
         text_.close();
         text_.blank();
     }
@@ -457,7 +457,7 @@ class Renderer {
                 server.is_shared() ? NginxSiteValues(paths.port) : NginxSiteValues();
             sites_.write(text_, paths, challenges, values);
         }
-        if (challenges) write_challenges(text_, options_.challenge_socket);
+        if (challenges) write_challenges(text_, options_);
         text_.close();
         text_.blank();
     }

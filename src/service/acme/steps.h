@@ -28,6 +28,8 @@ enum class OrderStep : std::uint8_t {
     Withdraw,  ///< Removes that value.
     Visit,     ///< Like Check, but for visitors, and with a result for each address.
     Await,     ///< Asks the name servers for the value. Uncertain: none can be asked from here.
+    /// Fetches the token over HTTPS, or `/` if there is none. Done: it redirects to the same URL.
+    FindLoop,
 };
 
 struct Authority {
@@ -62,7 +64,7 @@ struct StepRequest {
     DnsZone zone{};
     std::string txt_name{};  ///< Where the proof is in the zone. Empty: validation is by HTTP.
     std::string change{};    ///< Await: see RecordsResult.
-    std::set<std::string> addresses{};  ///< Visit: those of the domain.
+    std::set<std::string> addresses{};  ///< Visit and FindLoop: those of the domain.
 };
 
 enum class StepFate : std::uint8_t {
