@@ -33,14 +33,19 @@ void LoopWatch::handle_check(Instant now, const std::string& domain, const LoopC
                      check.proxy && !trusted.empty() && is_allowed(*check.proxy, trusted)};
 }
 
-Problem LoopWatch::problem(const std::string& domain, const std::string& self) const {
+std::optional<Endpoint> LoopWatch::proxy(const std::string& domain) const {
     const auto found = domains_.find(domain);
-    if (found == domains_.end() || !found->second.check.proxy) return {};
-    const std::string address = found->second.check.proxy->ip_text();
+    return found == domains_.end() ? std::nullopt : found->second.check.proxy;
+}
+
+Problem LoopWatch::problem(const std::string& domain, const std::string& self) const {
+    const std::optional<Endpoint> front = proxy(domain);
+    if (!front) return {};
+    const std::string address = front->ip_text();
     // A CDN connects from many public addresses, and a private one is the operator's own proxy.
     const bool is_private = is_private_address(address);
     std::string fix = "Make that proxy send X-Forwarded-Proto, or connect with HTTPS.";
-    if (!found->second.is_trusted) {
+    if (!domains_.at(domain).is_trusted) {
         fix = is_private ? fmt::format(
                                "If visitors can come from {0} only through that proxy, run "
                                "`scrimplb set trusted-proxies --add {0}` on {1}.",

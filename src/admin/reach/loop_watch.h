@@ -41,6 +41,8 @@ class LoopWatch {
     /// `trusted` is the setting trusted-proxies.
     void handle_check(Instant now, const std::string& domain, const LoopCheck& check,
                       std::span<const Network> trusted);
+    /// Returns the address of the proxy that causes the domain's loop, if there is one.
+    [[nodiscard]] std::optional<Endpoint> proxy(const std::string& domain) const;
     /// `self` is the name of this balancer.
     [[nodiscard]] Problem problem(const std::string& domain, const std::string& self) const;
 

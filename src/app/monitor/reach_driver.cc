@@ -187,7 +187,10 @@ void ReachDriver::check_loop(const std::string& domain) {
     parts_.acme.add({step.proof.token, step.proof.answer}, [this, step](bool, const std::string&) {
         run_step(step, [this, step](const service::StepResult& result) {
             parts_.acme.remove(step.proof.token);
-            if (const auto front = parts_.acme.plain_client()) return confirm_loop(step, *front);
+            std::optional<Endpoint> front = parts_.acme.plain_client();
+            // A known loop may continue although another balancer has received this request.
+            if (!front) front = watch_.loops().proxy(step.domain);
+            if (front) return confirm_loop(step, *front);
             const bool is_connected = result.fate != service::StepFate::Unreachable;
             // Further timeouts would delay the rest of the round.
             if (!is_connected) loop_checks_ = loop_checks_per_round;
