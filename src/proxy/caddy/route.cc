@@ -797,15 +797,18 @@ void write_claims(JsonWriter& json, const RenderOptions& options) {
     json.raw(R"({"handle": [{"handler": "vars", "scrimp_scheme": "{http.request.scheme}", )"
              R"("scrimp_host": "{http.request.hostport}"}]})");
     const auto believe = [&](std::string_view header, std::string_view pattern,
-                             std::string_view variable, std::string_view value) {
+                             std::string_view variable, std::string_view value,
+                             std::string_view condition = "") {
         json.raw(fmt::format(
-            R"({{"match": [{{"remote_ip": {{"ranges": {}}}, "header_regexp": {{"{}": {{"name": )"
+            R"({{"match": [{{"remote_ip": {{"ranges": {}}}, {}"header_regexp": {{"{}": {{"name": )"
             R"("scrimp", "pattern": "{}"}}}}}}], "handle": [{{"handler": "vars", "{}": "{}"}}]}})",
-            ranges_of(options.trusted_proxies), header, pattern, variable, value));
+            ranges_of(options.trusted_proxies), condition, header, pattern, variable, value));
     };
     believe("X-Forwarded-Proto", "(?i)^https($|[ ,])", "scrimp_scheme", "https");
     believe("X-Forwarded-Proto", "(?i)^http($|[ ,])", "scrimp_scheme", "http");
-    believe("X-Forwarded-Host", "^([A-Za-z0-9._:-]+)$", "scrimp_host", "{http.regexp.scrimp.1}");
+    // Cloudflare, which sends CF-Ray, passes on a visitor's own X-Forwarded-Host.
+    believe("X-Forwarded-Host", "^([A-Za-z0-9._:-]+)$", "scrimp_host", "{http.regexp.scrimp.1}",
+            R"("not": [{"header": {"Cf-Ray": ["*"]}}], )");
 }
 
 std::vector<std::string> names_to_remove(const RenderOptions& options) {

@@ -299,9 +299,10 @@ void write_trust_rules(Text& text, const std::vector<Network>& trusted, bool tls
              "http-request set-var(txn.scrimp_secured) bool(true) if { "
              "var(txn.scrimp_scheme) -m found }");
     }
+    // Cloudflare, which sends CF-Ray, passes on a visitor's own X-Forwarded-Host.
     rule(text, fmt::format("http-request set-var(txn.scrimp_asked_host) "
                            "req.fhdr(X-Forwarded-Host) if {} {{ req.fhdr(X-Forwarded-Host) -m reg "
-                           "'^[A-Za-z0-9._:-]+$' }}",
+                           "'^[A-Za-z0-9._:-]+$' }} !{{ req.fhdr(CF-Ray) -m found }}",
                            believed));
 }
 

@@ -184,9 +184,10 @@ void write_trusted_variables(Text& text, const RenderOptions& options) {
     text.line("\"~*^1https($|[ ,])\" https;");
     text.line("\"~*^1http($|[ ,])\" http;");
     text.close();
-    text.open("map $scrimp_trusted$http_x_forwarded_host $scrimp_asked_host");
+    // Cloudflare, which sends CF-Ray, passes on a visitor's own X-Forwarded-Host.
+    text.open("map $scrimp_trusted$http_cf_ray/$http_x_forwarded_host $scrimp_asked_host");
     text.line("default $host$scrimp_port;");
-    text.line("\"~^1(?<scrimp_named_host>[A-Za-z0-9._:-]+)$\" $scrimp_named_host;");
+    text.line("\"~^1/(?<scrimp_named_host>[A-Za-z0-9._:-]+)$\" $scrimp_named_host;");
     text.close();
     text.open("map $scrimp_scheme/$scrimp_asked_host $scrimp_asked_port");
     text.line("default 80;");
