@@ -34,7 +34,9 @@ class Cdn(http.server.BaseHTTPRequestHandler):
             self.wfile.write(response.read())
 
 
-class Reach(Planning):
+class WithDns(Planning):
+    """A balancer with a public address, and a DNS server for the sites."""
+
     @classmethod
     def setUpClass(cls):
         if ctypes.CDLL(None).unshare(_CLONE_NEWNS) != 0:
@@ -79,6 +81,8 @@ class Reach(Planning):
         wait_until(lambda: (found := self.checks().get(name)) and found["verdict"] == verdict
                    and part in found["text"], PATIENCE, f"{name} is {verdict}", every=0.5)
 
+
+class Reach(WithDns):
     def test_a_firewall_that_is_enabled_later(self):
         b1, = self.serving(self.lb, 1)
         self.wait_check("visitor-ports", "unknown", "not permitted")

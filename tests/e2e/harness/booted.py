@@ -25,11 +25,11 @@ from .process import ROOT, run
 from .root import enter_namespace
 
 PROXIES = ("nginx", "haproxy", "caddy")
-_PACKAGES = ("systemd-sysv", "dbus", "iproute2", "procps", "python3", "curl", "ca-certificates",
-             "libnginx-mod-stream", "ssl-cert", "nftables", *PROXIES)
+PACKAGES = ("systemd-sysv", "dbus", "iproute2", "procps", "python3", "curl", "ca-certificates",
+            "libnginx-mod-stream", "ssl-cert", "nftables", *PROXIES)
 
 
-def debian_image(packages: Sequence[str] = _PACKAGES, disabled: Sequence[str] = PROXIES,
+def debian_image(packages: Sequence[str] = PACKAGES, disabled: Sequence[str] = PROXIES,
                  release: str = "") -> pathlib.Path:
     """Returns the image's folder. By default, all proxies are installed, and none is enabled."""
     release = (release or os.environ.get("SCRIMP_DEBIAN")
@@ -57,8 +57,12 @@ class BootedCase(unittest.TestCase):
     packages: pathlib.Path
 
     @classmethod
+    def make_image(cls) -> pathlib.Path:
+        return debian_image()
+
+    @classmethod
     def setUpClass(cls) -> None:
-        cls.image = debian_image()
+        cls.image = cls.make_image()
         cls.folder = pathlib.Path(tempfile.mkdtemp(prefix="scrimp-booted-"))
         enter_namespace(cls.folder)
         cls.packages = cls.folder / "packages"

@@ -5,6 +5,7 @@ import dataclasses
 import json
 import shutil
 import ssl
+import tempfile
 
 from ..acme import Pebble
 from ..acme_front import AcmeFront
@@ -79,6 +80,24 @@ def start_application(machine: SystemdMachine, site: Site, unit: str = "") -> No
                 f"--retry-delay 1 --retry-connrefused http://127.0.0.1:{site.port}/")
 
 
+def start_authority(case: BootedCase, balancer: SystemdMachine) -> tuple[DnsServer, Pebble]:
+    """Points the test's domains to the balancer, and makes Pebble its certificate authority."""
+    names = case.enterContext(DnsServer(VISITOR, case.folder))
+    names.port = 53
+    names.start(f"address=/scrimp.test/{balancer.address}")
+    folder = tempfile.mkdtemp(dir=case.folder)
+    chain, key = f"{folder}/pebble.pem", f"{folder}/pebble.key"
+    run("openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=pebble",
+        "-addext", f"subjectAltName=IP:127.0.0.1,IP:{VISITOR}", "-out", chain, "-keyout", key)
+    pebble = case.enterContext(Pebble(folder, chain, key, 80, names.name))
+    front = case.enterContext(AcmeFront(pebble, VISITOR, chain, key))
+    shutil.copy(chain, balancer.file("/etc/pebble.pem"))
+    balancer.run(
+        "scrimplb set automatic-https.ca-location /etc/pebble.pem;"
+        f"scrimplb set automatic-https.directory https://{VISITOR}:{front.server_port}/dir")
+    return names, pebble
+
+
 class World:
     """All sites are served when the constructor returns. `case` stops everything at its end."""
 
@@ -86,29 +105,14 @@ class World:
         self.case, self.sites = case, sites
         self.receiver = case.enterContext(Receiver())
         self.balancer = case.boot_balancer(case.packages)
-        self.tls = self._start_authority(case)
+        _, pebble = start_authority(case, self.balancer)
+        self.tls = with_quick_key_exchange(ssl.create_default_context(cadata=pebble.root()))
         self.backends = [self.join(name) for name in ("b1", "b2")]
         self.machines = {machine.name: machine for machine in case.machines}
         for site in sites:
             self._serve(site)
         for machine in case.machines:
             machine.run(f"scrimplb set notify {self.receiver.url}")
-
-    def _start_authority(self, case: BootedCase) -> ssl.SSLContext:
-        """Returns a context for visitors, which trusts only this certificate authority."""
-        names = case.enterContext(DnsServer(VISITOR, case.folder))
-        names.port = 53
-        names.start(f"address=/scrimp.test/{self.balancer.address}")
-        chain, key = str(case.folder / "pebble.pem"), str(case.folder / "pebble.key")
-        run("openssl", "req", "-x509", "-nodes", "-newkey", "rsa:2048", "-subj", "/CN=pebble",
-            "-addext", f"subjectAltName=IP:127.0.0.1,IP:{VISITOR}", "-out", chain, "-keyout", key)
-        pebble = case.enterContext(Pebble(case.folder, chain, key, 80, names.name))
-        front = case.enterContext(AcmeFront(pebble, VISITOR, chain, key))
-        shutil.copy(chain, self.balancer.file("/etc/pebble.pem"))
-        self.balancer.run(
-            "scrimplb set automatic-https.ca-location /etc/pebble.pem;"
-            f"scrimplb set automatic-https.directory https://{VISITOR}:{front.server_port}/dir")
-        return with_quick_key_exchange(ssl.create_default_context(cadata=pebble.root()))
 
     def join(self, name: str) -> SystemdMachine:
         machine = self.case.boot(name)
