@@ -75,6 +75,9 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {buffer_uploads, {"true"}},
         {folder, {R"("/srv/www")"}},
         {spa, {R"(true,"folder":"/srv/www")"}},
+        {php, {R"(true,"folder":"/srv/www")"}},
+        {php_fpm, {R"("9000","folder":"/srv/www")"}},
+        {tls, {"true"}},
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},
         {standby, {"true"}},
@@ -104,7 +107,8 @@ std::vector<Application> asked_by(const Texts& names) {
         if (const auto ways = ways_to_ask().find(name); ways != ways_to_ask().end()) {
             for (const std::string& value : ways->second) {
                 for (const char* protocol : {"http", "https", "grpc", "grpcs"}) {
-                    asked.push_back(asking(protocol, ",\"" + name + "\":" + value));
+                    asked.push_back(
+                        asking(name == "tls" ? "tcp" : protocol, ",\"" + name + "\":" + value));
                 }
             }
         } else if (service::parse_protocol(name)) {

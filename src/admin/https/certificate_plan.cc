@@ -82,6 +82,10 @@ TlsDomains tls_domains(const service::RoutingTable& served,
     }
     for (const service::Application& each : served.closed) add(each, 0);
     for (const service::SiteRecord& each : vacant) add(each.application, 0);
+    // A probe of a TCP site would open a connection to its application.
+    for (const service::Route& route : served.routes) {
+        if (is_tls_stream(route.application)) domains.emplace(route.application.domains.front(), 0);
+    }
     return domains;
 }
 

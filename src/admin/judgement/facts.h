@@ -87,6 +87,7 @@ struct RouteRow {
     /// Of OfflineRow::served: how many backends it had, the machine included; 0: not known.
     std::size_t backends_before = 0;
     friend bool operator==(const RouteRow&, const RouteRow&) = default;
+    bool is_tls_stream = false;         ///< The proxy terminates TLS for this TCP site.
     bool passes_tls = false;            ///< The application has the certificate itself.
     std::vector<std::string> guards{};  ///< The keys of those that the running proxy applies.
     bool is_plain = false;              ///< Clients use no TLS.

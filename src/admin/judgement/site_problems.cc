@@ -11,6 +11,7 @@
 #include "base/endpoint.h"
 #include "problems/cluster_kinds.h"
 #include "problems/site_kinds.h"
+#include "service/health/fastcgi_check.h"
 #include "service/table/places.h"
 #include "service/tunnel/addresses.h"
 #include "service/tunnel/served_ports.h"
@@ -93,6 +94,10 @@ Problem connection_problem(const AppTarget& target, std::string_view code,
     const std::string app = app_name(target);
     const std::string port = port_phrase(target);
     const bool is_observed = !target.observer.empty();
+    if (details.starts_with(service::php_fpm_is_stopped)) {
+        return {&problems::app_not_listening, name, fmt::format("{} is down: {}.", app, details),
+                "Start php-fpm. With systemd, run `systemctl start --all 'php*-fpm.service'`."};
+    }
     if (code == service::reason::refused) {
         if (!is_observed) {
             return {&problems::app_not_listening, name, app + " is not listening" + port + ".",

@@ -43,7 +43,7 @@ SiteRoutes site_routes(const SiteQuestion& question, const std::string& member,
                                      each.options->paths,
                                      {},
                                      is_routed});
-        site.has_requests |= has_requests(each);
+        site.needs_certificate |= has_requests(each) || is_tls_stream(each);
     };
     const service::Application* pool = nullptr;
     for (const service::UpstreamStatus& status : statuses) {

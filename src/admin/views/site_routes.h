@@ -24,8 +24,7 @@ struct RunningProxy {
 /// What a balancer has on the domain and port of a question.
 struct SiteRoutes {
     std::vector<SiteApplication> applications{};  ///< Their certificates are not set.
-    bool has_requests =
-        false;  ///< The proxy reads the requests, so with TLS it needs a certificate.
+    bool needs_certificate = false;               ///< Unless the port is one for plain HTTP.
     /// The upstream to which the balancer should connect for the question's `probe`, or null. A
     /// request through the proxy cannot replace that, because another backend may respond to it.
     const service::UpstreamStatus* probed = nullptr;

@@ -112,7 +112,7 @@ Result<void> Installer::verify_local_paths(std::set<std::string> paths) {
     const Result<Config> config = load_config(settings_.config_path, environment);
     if (!config) return tl::unexpected(config.error());
     for (const service::Application& each : config->applications)
-        paths.erase(service::local_path(*each.options));
+        paths.erase(service::local_target(*each.options));
     if (paths.empty()) return {};
     return fail("no application file on this machine refers to " + *paths.begin());
 }

@@ -4,6 +4,7 @@
 
 #include "proxy/generator/input_note.h"
 #include "proxy/generator/verify.h"
+#include "service/application/local.h"
 
 namespace scrimp::app {
 namespace {
@@ -12,7 +13,7 @@ std::set<std::string> local_paths_of(const service::RoutingTable& table) {
     std::set<std::string> paths;
     for (const service::Route& route : table.routes) {
         const service::Options& options = *route.application.options;
-        if (!options.folder.empty()) paths.insert(options.folder);
+        if (!options.folder.empty()) paths.insert(service::local_target(options));
         if (!options.application_socket.empty()) paths.insert(options.application_socket);
     }
     return paths;

@@ -123,7 +123,7 @@ void answer_site(boost::asio::io_context& loop, const AdminSources& node, const 
                            .applications = routes.applications};
     for (const admin::SiteApplication& each : site.applications) node.resume_visits(each.name);
     const auto domain = service::Domain::parse(asked.domain);
-    if (site.tls && domain && routes.has_requests) {
+    if (site.tls && domain && routes.needs_certificate) {
         if (asked.retries) node.certificates->hurry(*domain);
         const admin::SiteCertificate certificate = node.certificates->of(*domain);
         for (admin::SiteApplication& each : site.applications) each.certificate = certificate;

@@ -320,6 +320,7 @@ admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) con
             site.guard_reason == service::GuardReason::RecordLost && rollout.pinned.empty();
         route.options = options_text(application);
         route.passes_tls = service::passes_tls(application);
+        route.is_tls_stream = service::is_tls_stream(application);
         route.is_plain = service::is_plain(application, http_port);
         route.guards = guards.of(application);
         route.missing_standby = site.upstreams.front().missing_standby;
@@ -344,7 +345,7 @@ admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) con
         const auto protocol = service::parse_protocol(route.protocol);
         const bool in_clear =
             route.is_plain || (protocol && service::is_stream(*protocol)) || route.passes_tls;
-        if (!in_clear) add_certificates(route, sources_);
+        if (!in_clear || route.is_tls_stream) add_certificates(route, sources_);
     }
     if (served != nullptr) admin::mark_cached_rows(view, *served);
     if (const proxy::TrafficCounts* const traffic = sources_.balancer->traffic()) {

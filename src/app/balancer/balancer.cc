@@ -79,6 +79,7 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    }),
       connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
       folders_(loop, proxy_program(config)),
+      htaccess_(loop, rollout.options.hold_socket),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    routes_.outliers().handle_requests(instance, outcomes);
@@ -86,7 +87,10 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
                }),
       running_requests_(loop, request_log_.thread(), routes_, traffic_,
-                        generator_of(config).marks_long_lived) {}
+                        generator_of(config).marks_long_lived) {
+    // The proxy already serves these applications, and the first rollout may be seconds away.
+    for (const service::Application& each : config.applications) htaccess_.add(each);
+}
 
 RegistryDriver::Hooks Balancer::registry_hooks() {
     return {.table_changed = [this] { traffic_.handle_table(registry().table()); },
@@ -103,6 +107,8 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
         openings_.handle_table(registry());
         routes_.monitor().handle_table(registry().table());
         folders_.watch(registry().table());
+        for (const service::Route& route : registry().table().routes)
+            htaccess_.add(route.application);
     };
     const auto ended = [this](const proxy::RolloutEnded& end, bool is_accepted) {
         if (is_accepted && !proxy_.rollout().serves_pinned)

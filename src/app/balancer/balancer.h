@@ -17,6 +17,7 @@
 #include "app/balancer/deliveries.h"
 #include "app/balancer/folder_watch.h"
 #include "app/balancer/generations.h"
+#include "app/balancer/htaccess_gate.h"
 #include "app/balancer/lockout_driver.h"
 #include "app/balancer/log_relay.h"
 #include "app/balancer/opening_log.h"
@@ -96,6 +97,7 @@ class Balancer {
     Generations generations_;
     ConnectionLimitWatch connection_limit_;
     FolderWatch folders_;
+    HtaccessGate htaccess_;
     ProxyTraffic traffic_;
     RunningRequests running_requests_;
 };

@@ -62,7 +62,7 @@ constexpr const char* keys_without_secrets =
     "providers proxy-protocol publish push-jitter push-period push-pull-interval "
     "read-timeout reconnect-interval redirects region reload-burst reload-interval "
     "reload-timeout require-permit resolver resolver-config retransmit-mult rise "
-    "runtime-socket scope security-headers send-timeout server service bots "
+    "runtime-socket scope security-headers send-timeout server service bots php php-fpm "
     "slow-start state-dir status sticky-cookie stream-target supported-listen-ports "
     "supported-protocols suspicion-max-timeout-mult suspicion-mult tcp-timeout "
     "template timeout tls-chain-location tls-key-location tls-profile to token-file "

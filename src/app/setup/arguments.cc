@@ -10,6 +10,7 @@
 #include "app/config/keys.h"
 #include "app/config/sections.h"
 #include "app/setup/password.h"
+#include "app/setup/php_site.h"
 #include "app/setup/site_change.h"
 #include "base/lines.h"
 #include "base/quoting.h"
@@ -103,6 +104,10 @@ Result<plan::OptionValues> read_option_flags(const OptionFlags& flags, const std
         const Result<Json> value = read_value(key, given->second, domain);
         if (!value) return fail("--" + given->first + ": " + value.error().message);
         options[given->first] = *value;
+    }
+    if (canonical::flag(plan::value_of(options, service::option_key::php)) == Json(true)) {
+        if (const auto socket = find_other_php_fpm())
+            options.emplace(service::option_key::php_fpm, *socket);
     }
     return options;
 }

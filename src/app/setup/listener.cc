@@ -10,14 +10,27 @@
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
 #include "app/setup/address.h"
-#include "app/setup/command_options.h"
-#include "base/strings.h"
+#include "app/setup/php_site.h"
 #include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
 #include "service/application/local.h"
 #include "service/application/options.h"
 
 namespace scrimp::app {
+namespace {
+
+Result<void> check_access_by(const runtime::User& user, const std::string& path, bool is_folder) {
+    const runtime::ScopedUser as_proxy(user);
+    const std::string index = path + "/index.html";
+    const std::string& tried = is_folder && runtime::may_access(index, F_OK) ? index : path;
+    if (runtime::may_access(tried, is_folder ? R_OK : W_OK)) return {};
+    return fail("the proxy runs as " + user.name + ", who may not " +
+                (is_folder ? "read " : "connect to ") + tried +
+                ": give that user access to it and to the folders above it, or move it below " +
+                (is_folder ? "/srv" : "/run"));
+}
+
+}  // namespace
 
 std::vector<Endpoint> listening_at(std::uint16_t port, bool udp) {
     std::vector<Endpoint> all = listened_addresses({port, false, udp});
@@ -32,7 +45,8 @@ bool has_port_here(const service::Application& application) {
             parse_ip(host).map(is_own_address).value_or(false));
 }
 
-Result<void> check_local_path(const service::Application& application, const Config& config) {
+Result<void> check_local_path(const service::Application& application, const Config& config,
+                              const CommandOptions& command) {
     const std::string& path = service::local_path(*application.options);
     if (path.empty()) return {};
     if (!config.load_balancer) {
@@ -49,7 +63,8 @@ Result<void> check_local_path(const service::Application& application, const Con
                     path + ":ro` to `volumes` in the Compose file, and run `docker compose up -d`");
     }
     if (is_folder && !std::filesystem::is_directory(path, ignored))
-        return fail("there is no folder " + path + ": name the one that has index.html");
+        return fail("there is no folder " + path + ": name the one that has " +
+                    (runs_php(*application.options) ? "index.php" : "index.html"));
     if (!is_folder && !std::filesystem::is_socket(path, ignored))
         return fail("there is no socket " + path + ": start the application first");
     if (is_folder) {
@@ -60,15 +75,11 @@ Result<void> check_local_path(const service::Application& application, const Con
             return fail(*refusal);
     }
     const std::optional<runtime::User> user = worker_user(proxy_program(config));
-    if (!user) return {};
-    const runtime::ScopedUser as_proxy(*user);
-    const std::string index = path + "/index.html";
-    const std::string& tried = is_folder && runtime::may_access(index, F_OK) ? index : path;
-    if (runtime::may_access(tried, is_folder ? R_OK : W_OK)) return {};
-    return fail("the proxy runs as " + user->name + ", who may not " +
-                (is_folder ? "read " : "connect to ") + tried +
-                ": give that user access to it and to the folders above it, or move it below " +
-                (is_folder ? "/srv" : "/run"));
+    if (user) {
+        if (auto usable = check_access_by(*user, path, is_folder); !usable) return usable;
+    }
+    if (runs_php(*application.options)) return check_php_site(application, user, command);
+    return is_folder ? check_static_folder(path, command) : Result<void>();
 }
 
 std::map<std::string, std::string> real_folders(
@@ -81,24 +92,6 @@ std::map<std::string, std::string> real_folders(
         if (!error && resolved != folder) real[folder] = resolved;
     }
     return real;
-}
-
-void warn_of_php_files(const service::Application& application) {
-    namespace fs = std::filesystem;
-    // A PHP application has such files near its top, and a folder of media may be very large.
-    constexpr int entries_max = 10'000;
-    const std::string& folder = application.options->folder;
-    std::error_code error;
-    fs::recursive_directory_iterator entry(folder, fs::directory_options::skip_permission_denied,
-                                           error);
-    for (int count = 0; entry != fs::end(entry) && count < entries_max;
-         entry.increment(error), ++count) {
-        if (!equal_but_for_case(entry->path().extension().string(), ".php")) continue;
-        return CommandOptions::warn(
-            folder +
-            " contains PHP files. A folder does not run PHP, so these files return 404. To run "
-            "them, start a server such as Apache or FrankenPHP, and serve its port instead");
-    }
 }
 
 }  // namespace scrimp::app

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "app/config/config.h"
+#include "app/setup/command_options.h"
 #include "base/endpoint.h"
 
 namespace scrimp::app {
@@ -20,13 +21,10 @@ namespace scrimp::app {
 
 /// Fails, with the remedy, if this machine's proxy cannot use the application's folder or socket.
 [[nodiscard]] Result<void> check_local_path(const service::Application& application,
-                                            const Config& config);
+                                            const Config& config, const CommandOptions& command);
 
 /// Returns the real path of each served folder whose path contains a symbolic link.
 [[nodiscard]] std::map<std::string, std::string> real_folders(
     std::span<const service::Application> applications);
-
-/// Warns if the application is a folder that contains PHP files.
-void warn_of_php_files(const service::Application& application);
 
 }  // namespace scrimp::app

@@ -71,6 +71,7 @@ Json largest_values() {
     for (std::size_t i = 0; i < service::share_links_max; ++i)
         links.push_back(fmt::format("{0:032}:{0:08}{1:024}:253402300799", i, 0));
     return {{"share", links},
+            {"php-fpm", "/" + std::string(106, 'p')},
             {"sticky-cookie", std::string(64, 'c')},
             {"paths", paths},
             {"body-limit", "1024g"},
@@ -186,8 +187,9 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         flag_ = kind == ValueKind::Path ? (folder_.path() / label_).string() : label_;
         if (key_ == "strip-prefix") keys_["paths"] = "/a";
         if (key_ == "plain-http") keys_["listen-port"] = 8088;
-        if (key_ == "spa") keys_["folder"] = "/srv/www";
-        if (key_ == "folder" || key_ == "application-socket" || key_ == "spa")
+        if (key_ == "tls") keys_.update({{"protocol", "tcp"}, {"listen-port", 8883}});
+        if (needs_folder()) keys_["folder"] = "/srv/www";
+        if (key_ == "folder" || key_ == "application-socket" || needs_folder())
             keys_.erase("application-port");
         keys_[key_] = kind == ValueKind::Path ? Json(flag_) : value;
         const Result<Application> read = application_of(keys_);
@@ -196,6 +198,8 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         ASSERT_EQ(std::ranges::count(service::said_keys(*shop_.options), key_), 1);
         login_ = announce(balancer_, "b0", {plain("login")});
     }
+
+    [[nodiscard]] bool needs_folder() const { return key_ == "spa" || key_.starts_with("php"); }
 
     /// What a balancer routes for the shop after a restart.
     service::Options after_restart(const service::SnapshotMember& backend) {
@@ -242,12 +246,13 @@ TEST_P(EveryOption, comes_back_from_a_label_and_the_file_of_containers) {
         .network = {.published = {{"80/tcp", {"", 8080}}}}};
     if (key_ == "strip-prefix") container.labels["scrimplb.paths"] = "/a";
     if (key_ == "plain-http") container.labels["scrimplb.listen-port"] = "8088";
+    if (key_ == "tls")
+        container.labels.insert({{"scrimplb.protocol", "tcp"}, {"scrimplb.listen-port", "8883"}});
     const ContainerFile file{
         .containers = container_entries({&container, 1}, {}, {.directory = folder_.path()})};
     const std::string& refusal = file.containers.at(0).refusal;
-    // A container has no folder, which spa needs.
     const bool is_rejected =
-        key_ == "spa" || std::ranges::count(service::option_key::of_one_backend, key_) > 0;
+        needs_folder() || std::ranges::count(service::option_key::of_one_backend, key_) > 0;
     ASSERT_EQ(refusal.empty(), !is_rejected) << refusal;
     if (!refusal.empty()) return;
     ASSERT_TRUE(write_container_file(folder_.path() / "containers.json", file));

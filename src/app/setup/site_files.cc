@@ -25,7 +25,7 @@ std::vector<service::Application> changed_applications(const SiteChange& change)
 Result<void> check_files(std::span<const SiteChange> changes, const LocalNode& node,
                          const CommandOptions& command) {
     const auto path_of = [](const service::Application& each) {
-        return service::local_path(*each.options);
+        return service::local_target(*each.options);
     };
     for (const SiteChange& change : changes) {
         if (change.action == plan::FileEdit::Action::Replace && change.changes_file()) {
@@ -34,8 +34,8 @@ Result<void> check_files(std::span<const SiteChange> changes, const LocalNode& n
         }
         for (const service::Application& each : change.after) {
             if (std::ranges::count(change.before, path_of(each), path_of) > 0) continue;
-            if (Result<void> usable = check_local_path(each, node.config); !usable) return usable;
-            warn_of_php_files(each);
+            if (Result<void> usable = check_local_path(each, node.config, command); !usable)
+                return usable;
         }
     }
     return {};

@@ -31,6 +31,9 @@ Result<void> settle_port(ServeRequest& request) {
         (plain == false && site.scheme == service::Scheme::Http &&
          request.listen_port != service::standard_http_port))
         return contradiction(plain == true ? "plain-http" : "no-plain-http", site.text());
+    const auto tls = canonical::flag(value_of(request.options, service::option_key::tls));
+    if (tls == Json(false) && site.scheme == service::Scheme::Tls)
+        return contradiction("no-tls", site.text());
     if (site.scheme == service::Scheme::Https && request.listen_port == service::standard_http_port)
         return fail("port 80 has no TLS. Use http://, or choose another port");
     return {};
@@ -114,6 +117,7 @@ ApplicationEntry ServeRequest::entry() const {
         add(file_key::listen_port, listen_port);
     if (site.scheme == service::Scheme::Http && listen_port != service::standard_http_port)
         add(service::option_key::plain_http, true);
+    if (site.scheme == service::Scheme::Tls) add(service::option_key::tls, true);
     if (!paths.empty()) add(service::option_key::paths, paths);
     // With a folder at /docs, the URL /docs/a.html is the folder's a.html.
     if (entry.values.contains(service::option_key::folder) && !share_paths(paths, {}))

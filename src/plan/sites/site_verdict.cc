@@ -37,6 +37,7 @@ std::string visitor_url(const service::Application& application, const std::stri
     const std::string host =
         admin::typed_domain(domain) +
         (!is_stream && port == (tls ? 443 : 80) ? "" : ":" + std::to_string(port));
+    if (is_tls_stream(application)) return "tls://" + host;
     if (is_stream) return std::string(service::name_of(application.protocol)) + "://" + host;
     const auto& paths = application.options->paths;
     return (tls ? "https://" : "http://") + host + (paths.empty() ? "/" : paths.front());
@@ -47,7 +48,7 @@ std::string fix_for_failed_request(const service::Application& application,
     if (const auto open = check_index_open(application, domain, report); !open)
         return open.error().message;
     const service::Options& options = *application.options;
-    const bool has_log = options.folder.empty() && options.redirect_to.empty();
+    const bool has_log = !is_static_folder(options) && options.redirect_to.empty();
     return fmt::format("see {}`scrimplb explain {}` on {}",
                        has_log ? "the application's log, and " : "", domain, report.balancer);
 }

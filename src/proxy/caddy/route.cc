@@ -652,6 +652,7 @@ std::optional<std::string> lacks_caddy(const service::Application& application) 
     }
     if (passes_tls(application))
         return "tls-passthrough: caddy cannot pass TLS through without a plug-in";
+    if (runs_php(options)) return "php: caddy would ignore .htaccess files; use nginx";
     if (options.share) return "share: caddy cannot check links; nginx can";
     if (options.bots > service::Bots::Allow) return "bots: not available with caddy; use nginx";
     if (options.buffer_uploads == true)

@@ -163,7 +163,10 @@ std::string custom_name_of(const KeySpec& option) {
     if (option.name == service::option_key::standby) return "";
     if (option.name == service::option_key::shared_data) return "";
     if (option.name == service::option_key::auth_check) return "";
-    if (option.name == service::option_key::share) return "";       // See lacks_custom().
+    for (const std::string_view key : {service::option_key::share, service::option_key::php,
+                                       service::option_key::php_fpm, service::option_key::tls}) {
+        if (option.name == key) return "";  // See lacks_custom().
+    }
     if (option.name == service::option_key::plain_http) return "";  // It is in `tls`.
     std::string name(option.name);
     std::ranges::replace(name, '-', '_');
@@ -185,6 +188,8 @@ Result<std::vector<std::string_view>> check_template(const RenderOptions& option
 }
 
 std::optional<std::string> lacks_custom(const service::Application& application) {
+    if (runs_php(*application.options)) return "php: not available with a custom template";
+    if (is_tls_stream(application)) return "tls: not available with a custom template";
     if (!application.options->share) return std::nullopt;
     return "share: a template cannot check links";
 }

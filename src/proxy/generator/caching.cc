@@ -35,7 +35,7 @@ bool grants_lifetime(const service::Header& header) {
 ResponseHeaders response_headers_of(const service::Options& options) {
     ResponseHeaders headers;
     for (const service::Header& header : private_response_headers(options)) {
-        if (!options.folder.empty() && !header.value.empty() &&
+        if (is_static_folder(options) && !header.value.empty() &&
             lower(header.name) == "content-type") {
             headers.content_type = header.value;
         } else {
@@ -46,7 +46,7 @@ ResponseHeaders response_headers_of(const service::Options& options) {
     headers.marks_errors = !headers.lifetimes.empty();
     const bool is_set = find_header(headers.lifetimes, cache_control_header) != nullptr ||
                         find_header(headers.lifetimes, "Expires") != nullptr;
-    if (!options.folder.empty() && !is_set) {
+    if (is_static_folder(options) && !is_set) {
         // Otherwise browsers reuse a file for a tenth of its age, and miss a new build.
         headers.always.push_back({std::string(cache_control_header),
                                   has_guard(options) ? "private, no-cache" : "no-cache"});

@@ -26,7 +26,7 @@ bool allows_any_origin(const service::Options& options) {
 }
 
 bool forwards_preflights(const service::Options& options) {
-    return skips_preflights(options) && options.redirect_to.empty() && options.folder.empty();
+    return skips_preflights(options) && options.redirect_to.empty() && !is_static_folder(options);
 }
 
 std::vector<service::Header> preflight_headers(const service::Options& options) {

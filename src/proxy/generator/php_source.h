@@ -1,5 +1,5 @@
-// Recognises the files of a served folder that may contain PHP source code. No proxy runs PHP, and
-// the source often contains passwords, so these files return 404.
+// Recognises the files of a served folder that may contain PHP source code. The source
+// often contains passwords, so these files return 404.
 //
 // A path is PHP source if it matches the first pattern and not the second. Both patterns are
 // case-insensitive, and work in PCRE and RE2.

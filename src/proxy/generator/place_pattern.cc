@@ -35,7 +35,11 @@ std::string place_pattern(const service::RouteMatcher& matcher,
     if (matcher.is_for_data()) return data_files_pattern(matcher.data_files);
     const std::string_view path =
         matcher.has_formats ? service::without_slash(matcher.path) : matcher.path;
-    std::string pattern = escape(path);
+    const std::size_t offset = matcher.front_controller_at.value_or(0);
+    std::string pattern = escape(path.substr(0, offset));
+    if (matcher.front_controller_at)
+        pattern += fmt::format("(?:{})*", escape(service::front_controller));
+    pattern += escape(path.substr(offset));
     // nginx keeps repeated slashes if the operator has set `merge_slashes off`.
     if (matcher.is_restricted())
         replace_all(pattern, "/", matcher.ignores_case ? R"((?:;[^/\x5c]*)?[/\x5c]+)" : "/+");

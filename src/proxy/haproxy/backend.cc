@@ -193,6 +193,8 @@ std::optional<std::string> lacks_haproxy(const service::Application& application
     }
     if (options.share) return "share: haproxy cannot check links; nginx can";
     if (options.bots > service::Bots::Allow) return "bots: not available with haproxy; use nginx";
+    if (options.tls == true) return "tls: not available with haproxy; use nginx";
+    if (runs_php(options)) return "php: not available with haproxy; use nginx";
     if (!options.folder.empty()) return "folder: haproxy serves no files; nginx and caddy do";
     if (!options.application_socket.empty()) {
         return "application-socket: haproxy cannot reach it from its chroot; use a port on "

@@ -80,10 +80,7 @@ void write_origin_server(Text& text, const RenderOptions& options, const NginxSi
     text.line("proxy_cache off;");
     text.line("proxy_pass_header Date;");
     text.line("proxy_pass_header Server;");  // Only the judge reads it.
-    text.line("proxy_pass_header X-Accel-Buffering;");
-    // The site's own server follows this header, because only it has the guards of other paths.
-    text.line("proxy_ignore_headers X-Accel-Redirect;");
-    text.line("proxy_pass_header X-Accel-Redirect;");
+    write_origin_passing(text, "proxy");
     NginxSiteValues values(origins_port);
     write_origin_locations(text, options, sites, server.first, values);
     text.close();
@@ -109,6 +106,13 @@ std::string_view without_origin_name(std::string_view host) {
 service::Options impatient_options(service::Options options) {
     options.connect_timeout = options.read_timeout = service::cache_failing_timeout;
     return options;
+}
+
+void write_origin_passing(Text& text, std::string_view module) {
+    text.line(fmt::format("{}_pass_header X-Accel-Buffering;", module));
+    // The site's own server follows this header, because only it has the guards of other paths.
+    text.line(fmt::format("{}_ignore_headers X-Accel-Redirect;", module));
+    text.line(fmt::format("{}_pass_header X-Accel-Redirect;", module));
 }
 
 void write_origin_headers(Text& text, std::string_view set_cookie) {

@@ -31,4 +31,8 @@ void write_origin_headers(Text& text, std::string_view set_cookie);
 void write_cache_origins(Text& text, const service::RoutingTable& table,
                          const RenderOptions& options, const NginxSites& sites);
 
+/// Writes to an origin: leaves an application's instructions for nginx to the site's own server.
+/// `module` is proxy or fastcgi.
+void write_origin_passing(Text& text, std::string_view module);
+
 }  // namespace scrimp::proxy

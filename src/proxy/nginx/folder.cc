@@ -20,6 +20,11 @@ std::string folder_location(const NginxPlace& place, std::string_view purpose) {
     return fmt::format("@scrimp_folder_{}_{}", purpose, place.number);
 }
 
+void declare_utf8(Text& text) {
+    text.line("charset utf-8;");
+    text.line("source_charset utf-8;");
+}
+
 class FolderWriter {
   public:
     FolderWriter(Text& text, const NginxPlace& place, const FolderResponseWriter& write_response)
@@ -48,10 +53,6 @@ class FolderWriter {
         write_if_unavailable(text_, options_.error_page);
     }
 
-    void set_if(std::string_view condition, std::string_view variable, std::string_view value) {
-        write_line_if(text_, condition, fmt::format("set $scrimp_{} \"{}\";", variable, value));
-    }
-
     /// Chooses the file and the location that serves it. This location itself serves the files
     /// whose extensions are left to nginx's own table.
     void search() {
@@ -64,15 +65,12 @@ class FolderWriter {
         set_fallback("fallback", rules_.not_found);
         withhold_files();
         find_file();
-        std::string extensions;
-        for (const MediaType& type : asset_types)
-            extensions.append(extensions.empty() ? "" : "|").append(type.alternatives());
-        write_line_if(text_, fmt::format("$scrimp_file ~* \"[.]({})$\"", extensions),
+        write_line_if(text_, fmt::format("$scrimp_file ~* \"{}\"", asset_name_pattern()),
                       "return 418;");
         write_line_if(text_, fmt::format("$scrimp_file ~* \"[.]({})$\"", html_type.alternatives()),
                       "return 419;");
         write_line_if(text_, "$scrimp_file != ''", "rewrite ^ $scrimp_file break;");
-        redirect_to_directory();
+        write_directory_redirect(text_, place_, {"index.html"});
         if (rules_.serves_deep_links()) deep_links();
         text_.line("return 404;");
         text_.close();
@@ -81,7 +79,8 @@ class FolderWriter {
     void set_fallback(std::string_view variable, const FallbackFile& file) {
         text_.line(fmt::format("set $scrimp_{} \"{}\";", variable, file.path));
         if (!file.except_for.empty())
-            set_if(fmt::format("$request_uri ~ \"{}\"", file.except_for), variable, "");
+            write_set_if(text_, fmt::format("$request_uri ~ \"{}\"", file.except_for), variable,
+                         "");
     }
 
     void withhold_files() {
@@ -100,26 +99,19 @@ class FolderWriter {
         const std::string_view prefix = stripped_prefix(options_, place_.path);
         text_.line(fmt::format("set $scrimp_name {};", prefix.empty() ? "$uri" : "''"));
         if (!prefix.empty()) {
-            set_if(fmt::format("$uri ~* \"(?s)^{}(?<scrimp_rest>/.*)\"", path_pattern(prefix)),
-                   "name", "$scrimp_rest");
+            write_set_if(
+                text_, fmt::format("$uri ~* \"(?s)^{}(?<scrimp_rest>/.*)\"", path_pattern(prefix)),
+                "name", "$scrimp_rest");
         }
+        write_name_in_folder(text_, stripped_prefix(options_, place_.path));
         text_.line("set $scrimp_html '';");
-        set_if(R"($scrimp_name ~ "[^/]\z")", "html", "$scrimp_name.html");
+        write_set_if(text_, R"($scrimp_name ~ "[^/]\z")", "html", "$scrimp_name.html");
         if (!rules_.without_page.empty())
-            set_if(fmt::format("$uri ~* \"{}\"", rules_.without_page), "html", "");
+            write_set_if(text_, fmt::format("$uri ~* \"{}\"", rules_.without_page), "html", "");
         text_.line("set $scrimp_file $scrimp_name;");
-        set_if(R"($scrimp_name ~ "/\z")", "file", "${scrimp_name}index.html");
-        set_if("!-f $document_root$scrimp_file", "file", "$scrimp_html");
-        set_if("!-f $document_root$scrimp_file", "file", "");
-    }
-
-    /// Adds the final slash to the path of a directory that has an index.
-    void redirect_to_directory() {
-        text_.line("set $scrimp_directory '';");
-        set_if("-f $document_root$scrimp_name/index.html", "directory", "$request_uri");
-        write_line_if(text_, "$scrimp_directory ~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"",
-                      fmt::format("return 301 {}://$host$scrimp_port$scrimp_rest/$is_args$args;",
-                                  nginx_request(place_.options, place_.plain).scheme));
+        write_set_if(text_, R"($scrimp_name ~ "/\z")", "file", "${scrimp_name}index.html");
+        write_set_if(text_, "!-f $document_root$scrimp_file", "file", "$scrimp_html");
+        write_set_if(text_, "!-f $document_root$scrimp_file", "file", "");
     }
 
     /// A deep link is a page navigation, or a path whose last segment has no dot.
@@ -127,7 +119,7 @@ class FolderWriter {
         text_.line(fmt::format("error_page 420 = {};", folder_location(place_, "fallback")));
         set_fallback("shell", rules_.shell);
         set_fallback("html", rules_.dedicated_shell);
-        set_if("-f $document_root$scrimp_html", "shell", "$scrimp_html");
+        write_set_if(text_, "-f $document_root$scrimp_html", "shell", "$scrimp_html");
         write_line_if(text_, "!-f $document_root$scrimp_shell", "return 404;");
         for (const std::string& condition : {fmt::format("$http_accept ~ {}", page_type),
                                              std::string("$scrimp_name !~ \"[.][^/]*$\"")}) {
@@ -144,34 +136,17 @@ class FolderWriter {
         text_.line("charset off;");
     }
 
-    void declare_utf8() {
-        text_.line("charset utf-8;");
-        text_.line("source_charset utf-8;");
-    }
-
     void assets() {
         open("asset");
         text_.line("if_modified_since exact;");
-        content_type_.empty() ? write_asset_types() : write_own_type();
+        content_type_.empty() ? write_asset_types(text_) : write_own_type();
         text_.line("try_files $scrimp_file =404;");
         text_.close();
     }
 
-    void write_asset_types() {
-        std::string text_types;
-        text_.open("types");
-        for (const MediaType& type : asset_types) {
-            text_.line(fmt::format("{} {};", type.name, type.extensions));
-            if (type.is_text()) text_types.append(" ").append(type.name);
-        }
-        text_.close();
-        declare_utf8();
-        text_.line(fmt::format("charset_types{};", text_types));
-    }
-
     void write_html_type() {
         text_.line(fmt::format("types {{ {} {}; }}", html_type.name, html_type.extensions));
-        declare_utf8();
+        declare_utf8(text_);
     }
 
     /// A page is always sent in full. nginx would compare only its size and modification time, and
@@ -205,6 +180,50 @@ class FolderWriter {
 };
 
 }  // namespace
+
+void write_set_if(Text& text, std::string_view condition, std::string_view variable,
+                  std::string_view value) {
+    write_line_if(text, condition, fmt::format("set $scrimp_{} \"{}\";", variable, value));
+}
+
+void write_name_in_folder(Text& text, std::string_view prefix) {
+    text.line(fmt::format("set $scrimp_name {};", prefix.empty() ? "$uri" : "''"));
+    if (prefix.empty()) return;
+    write_set_if(text, fmt::format("$uri ~* \"(?s)^{}(?<scrimp_rest>/.*)\"", path_pattern(prefix)),
+                 "name", "$scrimp_rest");
+}
+
+void write_directory_redirect(Text& text, const NginxPlace& place,
+                              std::initializer_list<std::string_view> indexes) {
+    text.line("set $scrimp_directory '';");
+    for (const std::string_view index : indexes) {
+        write_set_if(text, fmt::format("-f $document_root$scrimp_name/{}", index), "directory",
+                     "$request_uri");
+    }
+    const NginxRequest request = nginx_request(place.options, place.plain);
+    write_line_if(text, "$scrimp_directory ~ \"^(?<scrimp_rest>[^?]*[^?/])([?]|$)\"",
+                  fmt::format("return 301 {}://{}$scrimp_port$scrimp_rest/$is_args$args;",
+                              request.scheme, request.own_host));
+}
+
+std::string asset_name_pattern() {
+    std::string extensions;
+    for (const MediaType& type : asset_types)
+        extensions.append(extensions.empty() ? "" : "|").append(type.alternatives());
+    return fmt::format("[.]({})$", extensions);
+}
+
+void write_asset_types(Text& text) {
+    std::string text_types;
+    text.open("types");
+    for (const MediaType& type : asset_types) {
+        text.line(fmt::format("{} {};", type.name, type.extensions));
+        if (type.is_text()) text_types.append(" ").append(type.name);
+    }
+    text.close();
+    declare_utf8(text);
+    text.line(fmt::format("charset_types{};", text_types));
+}
 
 void write_folder_entry(Text& text, const NginxPlace& place) {
     write_jump_after_access(text, folder_location(place, "search"));

@@ -136,8 +136,8 @@ void write_header_size(Text& text, const RenderOptions& options) {
     if (!nginx_http(options).sizes_headers) text.line("large_client_header_buffers 4 32k;");
 }
 
-void write_proxy_buffers(Text& text) {
-    for (const std::string_view size : buffer_sizes) text.line(fmt::format("proxy_{};", size));
+void write_proxy_buffers(Text& text, std::string_view module) {
+    for (const std::string_view size : buffer_sizes) text.line(fmt::format("{}_{};", module, size));
 }
 
 void write_server_defaults(Text& text, const RenderOptions& options) {

@@ -39,7 +39,7 @@ enum class Traffic : std::uint8_t {
 void write_header_size(Text& text, const RenderOptions& options);
 
 /// Writes to a server block the buffers for responses.
-void write_proxy_buffers(Text& text);
+void write_proxy_buffers(Text& text, std::string_view module = "proxy");
 
 /// Writes to a server block the client's address, limits, timeouts, buffers and compression.
 void write_server_defaults(Text& text, const RenderOptions& options);

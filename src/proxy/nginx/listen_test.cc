@@ -34,7 +34,7 @@ TEST(NginxListen, asks_everybody_but_this_machine_for_the_header_behind_a_balanc
 TEST(NginxListen, has_no_header_for_udp) {
     const RenderOptions options = behind({*parse_network("10.0.0.0/8")});
     Text text;
-    write_nginx_stream_listen(text, options, 53, true);
+    write_nginx_udp_listen(text, options, 53);
     EXPECT_EQ(text.take(), "listen 53 udp reuseport;\nlisten [::]:53 udp reuseport;\n");
 }
 

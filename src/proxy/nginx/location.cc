@@ -30,6 +30,7 @@
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/passwords.h"
+#include "proxy/nginx/php.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
@@ -83,7 +84,9 @@ class PlaceWriter {
         : text_(text),
           place_(place),
           options_(options),
-          module_(is_grpc(place.application.protocol) ? "grpc" : "proxy"),
+          module_(runs_php(options)                     ? "fastcgi"
+                  : is_grpc(place.application.protocol) ? "grpc"
+                                                        : "proxy"),
           prefix_(stripped_prefix(options_, place.path)),
           is_restricted_(restricts_clients(options_)),
           forwarding_suffix_(named("")) {
@@ -177,7 +180,7 @@ class PlaceWriter {
         if (options_.concurrency_limit) concurrency_limit(/*is_long_lived=*/false);
         write_cache_locations(text_, place_, [this] {
             compression();
-            mirror_origin();
+            mirror_origin("proxy");
         });
         if (place_.route.cache.is_failing) {
             NginxPlace place = place_;
@@ -200,8 +203,8 @@ class PlaceWriter {
 
     /// Ends the location, and writes the named locations that serve the application's content.
     void content() {
-        const bool forwards = !is_named() && options_.folder.empty();
-        const bool sorts = !is_grpc(place_.application.protocol) && forwards;
+        const bool forwards = !is_named() && !is_static_folder(options_);
+        const bool sorts = module_ == "proxy" && forwards;
         const bool skips = forwards_preflights(options_) && forwards;
         const bool holds_preflights = skips && (place_.route.is_held || has_queue());
         if (skips) {
@@ -225,7 +228,8 @@ class PlaceWriter {
             hold(false, named(preflights_hold_location), named(location_for(Traffic::Preflights)));
         }
         if (skips) apart(Traffic::Preflights);
-        if (!options_.folder.empty() && !is_named()) folder_locations();
+        if (!options_.folder.empty() && !is_named())
+            runs_php(options_) ? php_locations() : folder_locations();
     }
 
     void forwarding_locations() {
@@ -412,6 +416,9 @@ class PlaceWriter {
         if (options_.folder.empty()) {
             compression();
             request(traffic);
+        } else if (runs_php(options_)) {
+            body_limit();
+            write_php_entry(text_, place_);
         } else {
             write_folder_entry(text_, place_);
         }
@@ -428,6 +435,18 @@ class PlaceWriter {
             if (login_) login_->write_cookies(text_);
             answer_headers(is_fallback);
             compression();
+        });
+    }
+
+    void php_locations() {
+        write_php_locations(text_, place_, [this](bool runs_scripts) {
+            if (login_) login_->write_cookies(text_);
+            answer_headers();
+            compression();
+            if (!runs_scripts) return;
+            body_limit();
+            headers(Traffic::Usual);
+            on_failure();
         });
     }
 
@@ -494,17 +513,17 @@ class PlaceWriter {
             return;
         write_default_headers(text_, place_.plain, options_);
         write_response_headers(text_, module_, options_, place_.values, is_fallback);
-        mirror_origin();
+        mirror_origin(module_);
         if (place_.options.is_cache_origin) return write_origin_headers(text_, place_.set_cookie);
         if (has_cache()) write_bypass_headers(text_);
         if (place_.set_cookie.empty()) return;
         text_.line(fmt::format("add_header Set-Cookie {} always;", place_.set_cookie));
     }
 
-    void mirror_origin() {
+    void mirror_origin(std::string_view module) {
         if (!mirrors_origin(options_)) return;
         const bool is_any = allows_any_origin(options_);
-        line_of("hide_header", allowed_origin_header);
+        text_.line(fmt::format("{}_hide_header {};", module, allowed_origin_header));
         text_.line(fmt::format("add_header {} {} always;", allowed_origin_header,
                                is_any ? "*" : place_.values.refer_to(origin_variable(options_))));
         if (!is_any) text_.line("add_header Vary Origin always;");
@@ -514,7 +533,8 @@ class PlaceWriter {
         auto limit = options_.body_limit_bytes;
         // The length of a gRPC stream is not known, so it has no limit by default.
         if (!limit && is_grpc(place_.application.protocol)) limit = 0;
-        if (!limit && options_.buffer_uploads.value_or(false)) limit = buffered_bytes_max;
+        if (!limit && (options_.buffer_uploads == true || runs_php(options_)))
+            limit = buffered_bytes_max;
         if (limit) text_.line(fmt::format("client_max_body_size {};", *limit));
     }
 
@@ -589,7 +609,7 @@ std::vector<service::Header> nginx_request_headers(const service::Route& route,
             own.push_back({std::string(name), std::string(value)});
     };
     if (!options.host_header.empty()) add("Host", options.host_header);
-    if (const auto prefix = stripped_prefix(options, path); !prefix.empty())
+    if (const auto prefix = stripped_prefix(options, path); !prefix.empty() && !runs_php(options))
         add(prefix_header, prefix);
     if (!options.client_ca.empty()) add(subject_header, "$ssl_client_s_dn");
     if (options.forward_auth) {

@@ -55,6 +55,7 @@
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/own_servers.h"
 #include "proxy/nginx/passwords.h"
+#include "proxy/nginx/php.h"
 #include "proxy/nginx/plain_sites.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/request_maps.h"
@@ -139,6 +140,7 @@ class Renderer {
         if (has_sticky()) write_sticky_variables(text_);
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
+        write_php_maps(text_, table_);
         write_redirect_map(text_, table_);
         write_caching_maps(text_, table_);
         write_limit_zones(text_, table_);
@@ -166,7 +168,7 @@ class Renderer {
         write_password_server(text_, options_, table_);
         domain_maps();
         write_upstreams(text_, table_, options_, upstream_names_, sites_, domains_);
-        write_streams(text_, table_, index_.closed(), upstream_names_, options_);
+        write_streams(text_, table_, index_.closed(), upstream_names_, options_, tls_);
         return name_generation(text_.take(), generation_at_);
     }
 
@@ -465,13 +467,7 @@ class Renderer {
     /// An application with `client-ca` has its domains to itself. Its locations refuse requests
     /// without a certificate, and nginx those whose handshake was for another server.
     void ask_for_certificate(const service::Application& application) {
-        const std::string& authorities = application.options->client_ca;
-        if (authorities.empty()) return;
-        text_.line("ssl_verify_client optional;");
-        text_.line(fmt::format("ssl_verify_depth {};", nginx_certificates_between_max));
-        text_.line(fmt::format(
-            "ssl_client_certificate {};",
-            nginx_quoted(extra_file_path(options_.target_path, client_ca_file(authorities)))));
+        write_client_verification(text_, options_, application.options->client_ca, "optional");
     }
 
     /// nginx chooses the location of /admin/x/../.. as that of /, but forwards the path unchanged.
@@ -560,7 +556,8 @@ std::optional<std::string> lacks_nginx(const service::Application& application) 
     }
     // The folder of another balancer is announced with only this port.
     const bool may_be_folder = application.application_port == service::discard_port &&
-                               asked.application_socket.empty() && asked.redirect_to.empty();
+                               asked.application_socket.empty() && asked.redirect_to.empty() &&
+                               !runs_php(asked);
     for (const std::string_view name : headers_of_nginx) {
         if (const auto* const header = find_header(asked.response_headers, name)) {
             if (may_be_folder && name == "Content-Type" && !header->value.empty()) continue;
@@ -579,6 +576,7 @@ std::string_view nginx_passthrough_fault(const RenderOptions& options) {
 
 void hide_nginx_secrets(std::string& line) {
     hide_header_value(line, "_set_header ", "$");
+    hide_header_value(line, "fastcgi_param HTTP_", "$");
     hide_header_value(line, "add_header ", "$");
     hide_site_header(line);
     hide_link_hash(line);

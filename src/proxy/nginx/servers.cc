@@ -170,12 +170,15 @@ void write_nginx_inner_listen(Text& text, std::string_view address, std::string_
 }
 
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,
-                               bool udp) {
+                               std::string_view parameters) {
+    listen_at(text, options, port, parameters, !options.proxy_protocol_from.empty());
+    believe(text, options.proxy_protocol_from);
+}
+
+void write_nginx_udp_listen(Text& text, const RenderOptions& options, std::uint16_t port) {
     // Without reuseport any worker may get a client's next datagram, and each has its own
     // connection to the server, which then sees several clients.
-    if (udp) return listen_at(text, options, port, " udp reuseport", false);
-    listen_at(text, options, port, "", !options.proxy_protocol_from.empty());
-    believe(text, options.proxy_protocol_from);
+    listen_at(text, options, port, " udp reuseport", false);
 }
 
 }  // namespace scrimp::proxy

@@ -82,7 +82,8 @@ void write_nginx_listen(Text& text, const RenderOptions& options, std::uint16_t 
                         std::string_view parameters);
 /// Writes to a server of the stream block. UDP has no PROXY protocol header here.
 void write_nginx_stream_listen(Text& text, const RenderOptions& options, std::uint16_t port,
-                               bool udp);
+                               std::string_view parameters);
+void write_nginx_udp_listen(Text& text, const RenderOptions& options, std::uint16_t port);
 
 // A port on which TLS is passed on belongs to the stream block. That sends each connection on to a
 // server at a loopback address, with a PROXY protocol header. These addresses have ports that nginx

@@ -63,7 +63,7 @@ class StreamWriter {
           has_bans_(has_bans) {}
 
     /// `inner`: where an application that holds its own certificate listens.
-    void write(std::string_view zone, std::string_view inner) {
+    void write(std::string_view zone, std::string_view inner, const NginxTls& tls) {
         text_.open(fmt::format("upstream {}", name_));
         text_.line(zone);
         write_servers(text_, options_.balance.value_or(service::Balance::RoundRobin),
@@ -76,8 +76,13 @@ class StreamWriter {
         if (nginx_http(render_).links_logs) write_nginx_error_log(text_, render_);
         if (passes_tls(route_.application)) {
             write_nginx_inner_listen(text_, inner, "");
+        } else if (is_tls_stream(route_.application)) {
+            write_nginx_stream_listen(text_, render_, route_.application.listen_port, " ssl");
+            tls.write_for_stream(text_, route_.application);
+        } else if (udp_) {
+            write_nginx_udp_listen(text_, render_, route_.application.listen_port);
         } else {
-            write_nginx_stream_listen(text_, render_, route_.application.listen_port, udp_);
+            write_nginx_stream_listen(text_, render_, route_.application.listen_port, "");
         }
         for (const Network& network : options_.deny) {
             text_.line(fmt::format("deny {};", network.text()));
@@ -130,7 +135,7 @@ void write_sorting_by_name(Text& text, const RenderOptions& options, std::uint16
     text.close();
     text.open("server");
     if (nginx_http(options).links_logs) write_nginx_error_log(text, options);
-    write_nginx_stream_listen(text, options, port, false);
+    write_nginx_stream_listen(text, options, port, "");
     text.line("ssl_preread on;");
     text.line("proxy_protocol on;");
     text.line("proxy_timeout 24h;");  // The longest read-timeout.
@@ -150,7 +155,8 @@ void write_as_comments(Text& text, Text file) {
 
 void write_streams(Text& text, const service::RoutingTable& table,
                    const std::vector<service::ClosedPlace>& closed,
-                   const std::vector<std::string>& names, const RenderOptions& options) {
+                   const std::vector<std::string>& names, const RenderOptions& options,
+                   const NginxTls& tls) {
     if (options.stream_target_path.empty()) return;
     text.blank();
     if (!options.target_path.empty()) {
@@ -177,7 +183,7 @@ void write_streams(Text& text, const service::RoutingTable& table,
             if (table.bans) write_stream_bans(file, *table.bans);
         }
         StreamWriter(file, table.routes[i], names[i], options, !table.bans->empty())
-            .write(zone, inner[i]);
+            .write(zone, inner[i], tls);
         zone = "zone scrimp_streams;";
         write_as_comments(text, std::move(file));
     }

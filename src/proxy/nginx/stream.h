@@ -19,6 +19,7 @@
 
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/generator.h"
+#include "proxy/nginx/tls.h"
 
 namespace scrimp::proxy {
 
@@ -29,7 +30,8 @@ inline constexpr std::string_view nginx_stream_mark = "#| ";
 /// name for each route. HTTP routes are skipped.
 void write_streams(Text& text, const service::RoutingTable& table,
                    const std::vector<service::ClosedPlace>& closed,
-                   const std::vector<std::string>& names, const RenderOptions& options);
+                   const std::vector<std::string>& names, const RenderOptions& options,
+                   const NginxTls& tls);
 
 /// The second file that a text contains; nothing if there is none.
 [[nodiscard]] std::optional<ExtraFile> nginx_stream_in(std::string_view text);

@@ -1,4 +1,5 @@
 #include "proxy/nginx/tls.h"
+#include "proxy/generator/login.h"
 
 #include <algorithm>
 #include <charconv>
@@ -484,6 +485,26 @@ void NginxTls::write(Text& text, Choice certificate) const {
     }
     write_connection_lifetime(text, options_);
     write_tls_profile(text, options_, session_cache_);
+}
+
+void NginxTls::write_for_stream(Text& text, const service::Application& application) const {
+    const Choice certificate = choose(application.domains.front());
+    const Files& files = certificate ? files_[*certificate] : fallback_;
+    text.line(fmt::format("ssl_certificate {};", files.chain));
+    text.line(fmt::format("ssl_certificate_key {};", files.key));
+    // A resumed session would skip the verification of the client's certificate.
+    write_tls_profile(text, options_, "off");
+    write_client_verification(text, options_, application.options->client_ca, "on");
+}
+
+void write_client_verification(Text& text, const RenderOptions& options,
+                               std::string_view authorities, std::string_view mode) {
+    if (authorities.empty()) return;
+    text.line(fmt::format("ssl_verify_client {};", mode));
+    text.line(fmt::format("ssl_verify_depth {};", nginx_certificates_between_max));
+    text.line(fmt::format(
+        "ssl_client_certificate {};",
+        nginx_quoted(extra_file_path(options.target_path, client_ca_file(authorities)))));
 }
 
 }  // namespace scrimp::proxy

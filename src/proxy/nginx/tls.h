@@ -110,6 +110,8 @@ class NginxTls {
     void write_listen(Text& text, std::uint16_t port, bool is_default) const;
     /// Writes the other TLS directives of the open server block.
     void write(Text& text, Choice certificate) const;
+    /// Writes the TLS directives of a TCP application's server in the stream block.
+    void write_for_stream(Text& text, const service::Application& application) const;
 
   private:
     struct Files {
@@ -129,6 +131,11 @@ class NginxTls {
     std::set<std::uint16_t> behind_stream_;  ///< Ports that the stream block has.
     std::string session_cache_;
 };
+
+/// Writes to a server: asks clients for a certificate of these authorities, if there are any.
+/// `mode` is the value of ssl_verify_client.
+void write_client_verification(Text& text, const RenderOptions& options,
+                               std::string_view authorities, std::string_view mode);
 
 /// Lets nginx speak TLS 1.3 with backends too, which it does by default only since 1.23.4.
 /// `module`: proxy or grpc.

@@ -19,6 +19,7 @@
 #include "proxy/nginx/retries.h"
 #include "proxy/nginx/servers.h"
 #include "proxy/nginx/uploads.h"
+#include "service/health/fastcgi_check.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -234,6 +235,13 @@ void write_hsts_by_host(Text& text, std::span<const service::Domain> without) {
     text.close();
 }
 
+void write_request_header(Text& text, std::string_view module, std::string_view name,
+                          std::string_view value) {
+    text.line(module == "fastcgi" ? fmt::format("fastcgi_param {} {} if_not_empty;",
+                                                service::cgi_variable(name), value)
+                                  : fmt::format("{}_set_header {} {};", module, name, value));
+}
+
 /// A request header for backends, unless the application overrides it.
 struct ShownHeader {
     std::string_view name;
@@ -270,14 +278,13 @@ void write_line_if(Text& text, std::string_view condition, std::string_view line
 void write_backend_headers(Text& text, const RenderOptions& options, bool plain, bool upgrades,
                            std::string_view module, const std::vector<service::Header>& own) {
     const auto write = [&](std::string_view name, std::string_view value) {
-        if (find_header(own, name) != nullptr) return;
-        text.line(fmt::format("{}_set_header {} {};", module, name, value));
+        if (find_header(own, name) == nullptr) write_request_header(text, module, name, value);
     };
     write("Host", fmt::format("{}$scrimp_port", nginx_request(options, plain).own_host));
     for (const auto& [name, value] : shown_headers(options, plain, upgrades)) {
         // Upgrades exist only in HTTP/1.1.
         const bool upgrade = name == "Connection" || name == "Upgrade";
-        if (!upgrade || module != "grpc") write(name, value);
+        if (!upgrade || module == "proxy") write(name, value);
     }
     // The other requests go to the cache or an authentication service, or are preflights.
     if (upgrades && module != "grpc") {
@@ -292,10 +299,10 @@ void write_backend_headers(Text& text, const RenderOptions& options, bool plain,
         for (const std::string& name : names)
             write(name, senders.empty() ? "''" : header_variable("scrimp", name));
     }
-    for (const auto& [name, value] : own) {
-        text.line(fmt::format("{}_set_header {} {};", module, name, nginx_quoted(value)));
-    }
-    if (!options.removes_look_alikes) return;
+    for (const auto& [name, value] : own)
+        write_request_header(text, module, name, nginx_quoted(value));
+    // In FastCGI a look-alike has the same name, so it is already replaced.
+    if (!options.removes_look_alikes || module == "fastcgi") return;
     std::vector<std::string_view> names{"Content-Length", "Transfer-Encoding"};
     names.insert(names.end(), set_headers.begin(), set_headers.end());
     names.insert(names.end(), removed_headers.begin(), removed_headers.end());

@@ -98,6 +98,16 @@ TEST(NginxReading, accepts_logins_and_tls_that_is_passed_on) {
     EXPECT_FALSE(check_nginx_rendering(text_of(all, with), with));
 }
 
+TEST(NginxReading, hides_the_header_values_of_a_php_site) {
+    service::RoutingTable all = {.routes = {route("blog", 443, {"blog.example"})}};
+    all.routes[0].application.options = service::SharedOptions(service::Options{
+        .request_headers = {{"x-token", "s3cret"}}, .folder = "/srv/blog", .php = true});
+    const std::string text = text_of(all);
+    EXPECT_NE(text.find("fastcgi_param HTTP_X_TOKEN \"s3cret\""), std::string::npos);
+    EXPECT_EQ(without_secrets(text).find("s3cret"), std::string::npos);
+    EXPECT_FALSE(shows_guards("nginx", text));
+}
+
 TEST(NginxReading, accepts_links_bots_and_bans) {
     service::RoutingTable all = {
         .routes = {route("blog", 443, {"blog.example"}), route("photos", 443, {"photos.example"})},

@@ -23,11 +23,13 @@
 #include "base/strings.h"
 #include "runtime/host/command.h"
 #include "runtime/host/log.h"
+#include "runtime/host/socket_table.h"
 #include "runtime/loop/kernel_random.h"
 #include "runtime/loop/socket_address.h"
 #include "runtime/loop/timer.h"
 #include "service/application/conditions.h"
 #include "service/health/check.h"
+#include "service/health/fastcgi_check.h"
 #include "service/health/visitor_request.h"
 #include "text/text_format.h"
 #include "wire/stream.h"
@@ -104,6 +106,13 @@ CheckOutcome failed_outcome(const Result<CommandEnd, StartFault>& end) {
     return failed_check(reason::command_failed, end->fate_text());
 }
 
+/// php-fpm's socket usually allows only the proxy's user to connect. It then passes if it exists.
+CheckOutcome outcome_of_socket(const std::string& path) {
+    const bool is_forbidden = ::access(path.c_str(), W_OK) != 0 && errno == EACCES;
+    return is_forbidden || has_unix_listener(path) ? CheckOutcome{.well = true}
+                                                   : failed_check(reason::refused);
+}
+
 /// Discards the rest of a response for a moment, so that the application logs no broken connection.
 struct BodyDrain {
     static constexpr std::size_t bytes_max = std::size_t{1} << 20;
@@ -169,7 +178,7 @@ void HealthDriver::perform(const service::RunCheck& run) {
     Endpoint to = run.check.address.value_or(local_);
     to.port = run.check.port;
     const bool is_told = run.check.kind != service::CheckKind::Exec && !run.check.address &&
-                         local_.ip != announced_.ip;
+                         run.check.php_fpm.empty() && local_.ip != announced_.ip;
     runs_[run.id] = std::make_unique<CheckRun>(
         loop_, run.check, to,
         [this, id = run.id, application = run.application,
@@ -240,6 +249,10 @@ CheckRun::CheckRun(boost::asio::io_context& loop, const service::Check& check, c
     : asking_(std::make_shared<Asking>(loop, check, std::move(done))) {
     if (check.kind == service::CheckKind::Exec) {
         asking_->run_command();
+    } else if (check.php_fpm.starts_with('/')) {
+        boost::asio::post(loop, [asking = asking_] {
+            if (asking->done) asking->finish(outcome_of_socket(asking->check.php_fpm));
+        });
     } else if (check.tls) {
         asking_->ask_with_tls(to);
     } else {
@@ -416,6 +429,9 @@ void CheckRun::Asking::finish(CheckOutcome outcome) {
     const Done call = std::exchange(done, nullptr);
     abandon();
     outcome.loopback = loopback;
+    if (!check.php_fpm.empty() && outcome.reason == reason::refused)
+        outcome =
+            failed_check(reason::refused, std::string(service::php_fpm_is_stopped) + check.php_fpm);
     if (call) call(outcome);
 }
 

@@ -165,6 +165,8 @@ static std::optional<std::string> local_path_conflict(const Application& applica
     const Options& options = *application.options;
     if (options.spa == true && options.folder.empty())
         return "spa: applies only to a site that serves a folder";
+    if (runs_php(options) && (options.folder.empty() || options.spa == true))
+        return "php: needs the application's folder as its target, and cannot be combined with spa";
     if (local_path(options).empty()) return std::nullopt;
     const std::string key = local_path_key(options);
     if (application.application_port != discard_port || !options.application_host.empty() ||
@@ -179,9 +181,22 @@ static std::optional<std::string> local_path_conflict(const Application& applica
     return key + ": there is only one backend; leave out sticky-cookie";
 }
 
+static std::optional<std::string> stream_tls_conflict(const Application& application) {
+    const Options& options = *application.options;
+    if (options.tls != true) {
+        if (options.client_ca.empty() || !is_stream(application.protocol)) return std::nullopt;
+        return "client-ca: a client certificate needs TLS; use tcp with the option tls";
+    }
+    if (application.protocol != Protocol::Tcp)
+        return "tls: applies only to tcp; an HTTP site has TLS by default";
+    if (application.domains.size() == 1) return std::nullopt;
+    return "tls: a TCP port has only one certificate; name one domain";
+}
+
 std::optional<std::string> option_conflict(const Application& application) {
     const Options& options = *application.options;
     if (auto conflict = local_path_conflict(application)) return conflict;
+    if (auto conflict = stream_tls_conflict(application)) return conflict;
     if (passes_tls(application) && application.protocol != Protocol::Https) {
         return "tls-passthrough: the application terminates TLS itself; omit protocol, or set it "
                "to https";
@@ -198,6 +213,7 @@ std::optional<std::string> option_conflict(const Application& application) {
     const auto is_address = [](const Domain& domain) {
         return parse_ip(domain.text()).has_value();
     };
+    if (is_stream(application.protocol) && !options.client_ca.empty()) return std::nullopt;
     if ((passes_tls(application) || !options.client_ca.empty()) &&
         std::ranges::any_of(application.domains, is_address)) {
         return std::string(passes_tls(application) ? option_key::tls_passthrough

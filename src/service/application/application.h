@@ -121,6 +121,10 @@ inline constexpr std::uint16_t discard_port = 9;
 [[nodiscard]] inline bool passes_tls(const Application& application) {
     return application.options->tls_passthrough.value_or(false);
 }
+/// Whether the proxy terminates TLS for a TCP application.
+[[nodiscard]] inline bool is_tls_stream(const Application& application) {
+    return application.protocol == Protocol::Tcp && application.options->tls == true;
+}
 /// Whether the proxy reads the application's requests.
 [[nodiscard]] inline bool has_requests(const Application& application) {
     return !is_stream(application.protocol) && !passes_tls(application);

@@ -19,6 +19,20 @@ namespace scrimp::service {
                                               : option_key::folder);
 }
 
+/// Debian and Ubuntu link this path to the socket of the newest PHP version.
+inline constexpr std::string_view default_php_fpm = "/run/php/php-fpm.sock";
+
+/// Returns the path or IP:PORT of the application's php-fpm, or an empty string without PHP.
+[[nodiscard]] inline std::string php_fpm_address(const Options& options) {
+    if (!runs_php(options)) return "";
+    return options.php_fpm.empty() ? std::string(default_php_fpm) : options.php_fpm;
+}
+
+/// Returns local_path(), and for PHP also the php-fpm. Only a balancer's own files may set these.
+[[nodiscard]] inline std::string local_target(const Options& options) {
+    return local_path(options) + (runs_php(options) ? " with " + php_fpm_address(options) : "");
+}
+
 /// Whether the proxy connects to its application-port.
 [[nodiscard]] inline bool uses_port(const Options& options) {
     return options.redirect_to.empty() && local_path(options).empty();

@@ -277,7 +277,7 @@ inline constexpr std::tuple option_rows = {
               "false"},
     OptionRow{
         option_key::client_ca, &Options::client_ca, codec::certificates, guard_rule::authorities,
-        Since{4}, Applies(OptionScope::Site, Protocols::Http, Announced::Always, Directives::Own),
+        Since{4}, Applies(OptionScope::Site, Protocols::All, Announced::Always, Directives::Own),
         Shown::Nothing, "require a client certificate (mTLS) from an authority in this PEM file"},
     OptionRow{option_key::buffer_uploads, &Options::buffer_uploads, codec::flag,
               option_role::tuning, Since{4},
@@ -375,6 +375,18 @@ inline constexpr std::tuple option_rows = {
               "[reject AI crawlers and scrapers](links-and-bots.md#block-bots); `challenge` also "
               "tests browsers",
               R"("allow")"},
+    OptionRow{
+        option_key::php, &Options::php, codec::flag, option_role::essential, Since{10},
+        Applies(OptionScope::Target, Protocols::Http, Announced::UnlessLocal, Directives::Own),
+        Shown::All, "run the folder as a [PHP application](php.md)", "false"},
+    OptionRow{
+        option_key::php_fpm, &Options::php_fpm, codec::socket_or_port, option_role::essential,
+        Since{10},
+        Applies(OptionScope::Target, Protocols::Http, Announced::UnlessLocal, Directives::Own),
+        Shown::All, "where php-fpm listens, if not at `/run/php/php-fpm.sock`; implies `php`"},
+    OptionRow{option_key::tls, &Options::tls, codec::flag, option_role::essential, Since{10},
+              Applies(OptionScope::Site, Protocols::All, Announced::Always, Directives::Shared),
+              Shown::All, "[terminate TLS](tcp-udp.md#add-tls) for a TCP site", "false"},
 };
 
 /// Calls `visit` with each row, in order.

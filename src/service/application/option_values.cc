@@ -274,6 +274,19 @@ Result<std::string> parse_socket_path(std::string_view text) {
     return parse_own_path(text, "/._-+@", 107);
 }
 
+Result<std::string> parse_socket_or_port(std::string_view text) {
+    if (skip(text, "unix:") || text.starts_with('/')) return parse_socket_path(text);
+    const auto address = parse_endpoint(text);
+    if (address && address->port != 0 && !address->is_unspecified()) return address->text();
+    skip(text, "localhost:");
+    if (const auto port = parse_port(text)) return "127.0.0.1:" + std::to_string(*port);
+    return fail("must be the absolute path of a socket, a port, or an IP address with a port");
+}
+
+Result<Json> spell_socket_or_port(const Json& typed) {
+    return typed.is_number_integer() ? Json(typed.dump()) : canonical::text(typed);
+}
+
 Result<std::string> parse_site_url(std::string_view text) {
     auto url = parse_redirect_target(text);
     if (!url) return url;
@@ -888,6 +901,10 @@ constexpr Codec<std::string> folder = {
 constexpr Codec<std::string> socket_path = {
     [](const Json& value) { return text_with(parse_socket_path)(value); }, write_value,
     canonical::text, [] { return takes::text_of("path"); }, R"("/run/app.sock")"};
+constexpr Codec<std::string> socket_or_port = {
+    [](const Json& value) { return text_with(parse_socket_or_port)(value); }, write_value,
+    spell_socket_or_port, [] { return takes::text_of("socket, port, or address and port"); },
+    R"("127.0.0.1:9000")"};
 constexpr Codec<ForwardAuth> forward_auth = {read_forward_auth, write_forward_auth,
                                              spell_forward_auth, [] { return forward_auth_type; },
                                              R"({"application": "login", "path": "/check"})"};

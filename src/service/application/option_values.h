@@ -85,6 +85,7 @@ extern const Codec<std::string> path_or_off;
 extern const Codec<std::string> site_url;
 extern const Codec<std::string> folder;
 extern const Codec<std::string> socket_path;
+extern const Codec<std::string> socket_or_port;  ///< The value is an absolute path or IP:PORT.
 extern const Codec<ForwardAuth> forward_auth;
 extern const Codec<Satisfy> satisfy;
 extern const Codec<std::vector<Origin>> origins;

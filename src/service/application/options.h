@@ -179,8 +179,19 @@ struct Options {
     /// Not an option. A backend sets it in its announcement if `set` has given the site a guard
     /// that version 0.5.0 cannot read. That version then closes the site.
     bool has_newer_guard = false;
+    std::optional<bool> php{};  ///< The folder contains a PHP application.
+    std::string php_fpm{};      ///< An absolute path or IP:PORT. It implies `php`.
+    std::optional<bool> tls{};  ///< The balancer terminates TLS for a TCP application.
     friend auto operator<=>(const Options&, const Options&) = default;
 };
+
+[[nodiscard]] inline bool runs_php(const Options& options) {
+    return options.php.value_or(!options.php_fpm.empty());
+}
+/// Returns true for a folder from which the proxy only sends files.
+[[nodiscard]] inline bool is_static_folder(const Options& options) {
+    return !options.folder.empty() && !runs_php(options);
+}
 
 /// An operator's settings that override the announced options one by one.
 struct OptionsOverride {
@@ -273,6 +284,9 @@ inline constexpr std::string_view auth_check = "auth-check";
 inline constexpr std::string_view shared_data = "shared-data";
 inline constexpr std::string_view share = "share";
 inline constexpr std::string_view bots = "bots";
+inline constexpr std::string_view php = "php";
+inline constexpr std::string_view php_fpm = "php-fpm";
+inline constexpr std::string_view tls = "tls";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket};
 }  // namespace option_key

@@ -82,7 +82,8 @@ TEST(Options, are_written_as_they_are_read) {
         R"(,"backend-keepalive":false,"underscore-headers":true)"
         R"(,"cache":true,"cache-lifetime":"10s")"
         R"(,"auth-check":"/admin","shared-data":true)"
-        R"(,"share":["gran:0123456789abcdef0123456789abcdef:1800000000"],"bots":"block")";
+        R"(,"share":["gran:0123456789abcdef0123456789abcdef:1800000000"],"bots":"block")"
+        R"(,"php":true,"php-fpm":"127.0.0.1:9000","tls":true)";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

@@ -9,6 +9,7 @@
 #include "base/endpoint.h"
 #include "base/strings.h"
 #include "service/application/local.h"
+#include "service/health/fastcgi_check.h"
 #include "service/health/visitor_request.h"
 #include "text/json_writer.h"
 #include "text/key_rows.h"
@@ -312,6 +313,8 @@ std::vector<KeySpec> health_check_keys() {
 
 std::optional<Check> usual_check(const Application& application) {
     if (application.protocol == Protocol::Udp) return std::nullopt;
+    if (runs_php(*application.options))
+        return at_php_fpm({.interval = usual_interval}, *application.options);
     if (!uses_port(*application.options)) return std::nullopt;
     return Check{.port = application.application_port, .interval = usual_interval};
 }

@@ -68,7 +68,7 @@ Result<Options> read_entry_options(Json& entry, const FileAccess& access) {
 /// path.
 bool inherits_from_same_page(const std::string& path, const std::string& other,
                              const Options& of_other, const Options& inherited) {
-    return !inherited.folder.empty() && other.size() < path.size() && is_same_page(path, other) &&
+    return is_static_folder(inherited) && other.size() < path.size() && is_same_page(path, other) &&
            weaker_rules(apply({of_other}, inherited), inherited).empty();
 }
 
@@ -93,6 +93,11 @@ Result<void> read_path_entries(Json& entries, Application& application, const Fi
             return fail(
                 "per-path options cannot be used with strip-prefix, unless the site serves a "
                 "folder; set the option for the whole site");
+        }
+        if (runs_php(own) && (lower(*path) + "/").find("/index.php/") != std::string::npos) {
+            return fail(in_quotes(*path) +
+                        " is also served without /index.php. Leave out that part, and the options "
+                        "apply to both URLs");
         }
         const Result<Options> options = read_entry_options(entry, access);
         if (!options) return fail(*path + ": " + options.error().message);

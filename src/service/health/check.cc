@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/strings.h"
 #include "service/application/conditions.h"
+#include "service/health/fastcgi_check.h"
 #include "service/health/fetch_requests.h"
 #include "service/health/grpc_check.h"
 #include "text/json.h"
@@ -105,6 +106,7 @@ std::string check_request(const Check& check, const Endpoint& to) {
         case CheckKind::Tcp:
             return "";
         case CheckKind::Http: {
+            if (!check.script.empty()) return fastcgi_request(check);
             std::string request =
                 "GET " + check.path + " HTTP/1.1\r\nHost: " + authority_of(check, to) + "\r\n";
             for (const CheckHeader& header : headers_of(check)) {
@@ -123,8 +125,15 @@ std::string check_request(const Check& check, const Endpoint& to) {
 
 std::optional<CheckOutcome> judge_check_answer(const Check& check, std::string_view received) {
     if (check.kind == CheckKind::Tcp) return CheckOutcome{.well = true};
-    std::optional<CheckOutcome> outcome =
-        check.kind == CheckKind::Http ? judge_http(check, received) : judge_grpc_health(received);
+    std::optional<CheckOutcome> outcome;
+    if (check.kind != CheckKind::Http) {
+        outcome = judge_grpc_health(received);
+    } else if (check.script.empty()) {
+        outcome = judge_http(check, received);
+    } else {
+        const Result<std::string> head = fastcgi_response_head(check, received);
+        outcome = head ? judge_http(check, *head) : mismatch(head.error().message);
+    }
     if (!outcome && received.size() >= check_answer_bytes_max) return mismatch("it does not end");
     if (outcome) outcome->has_early_hints = received.starts_with("HTTP/1.1 103");
     return outcome;

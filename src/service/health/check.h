@@ -72,6 +72,9 @@ struct Check {
     std::string ca_file{};
     std::string tls_name{};             ///< With TLS: replaces `host` in the handshake.
     bool sends_proxy_protocol = false;  ///< With TLS: a PROXY header precedes the handshake.
+    /// The path or IP:PORT of the php-fpm that is checked (service/health/fastcgi_check.h).
+    std::string php_fpm{};
+    std::string script{};  ///< Http: the file that php-fpm runs.
     friend bool operator==(const Check&, const Check&) = default;
 };
 

@@ -17,7 +17,7 @@ namespace scrimp::service {
 namespace {
 
 /// In the order of Scheme.
-constexpr std::array<std::string_view, 5> scheme_names = {"", "http", "https", "tcp", "udp"};
+constexpr std::array<std::string_view, 6> scheme_names = {"", "http", "https", "tcp", "udp", "tls"};
 
 /// The most domains of an application, each with the longest path.
 constexpr std::size_t site_bytes_max = 512 * domains_max;
@@ -27,7 +27,7 @@ Result<Scheme> take_site_scheme(std::string_view& text) {
     if (!scheme) return Scheme::Unspecified;
     const auto* const name = std::ranges::find(scheme_names, *scheme);
     if (scheme->empty() || name == scheme_names.end())
-        return fail("the scheme of a site is https, http, tcp or udp");
+        return fail("the scheme of a site is https, http, tcp, tls or udp");
     return static_cast<Scheme>(name - scheme_names.begin());
 }
 
@@ -118,7 +118,7 @@ std::optional<std::uint16_t> Site::listen_port() const {
 }
 
 std::optional<Protocol> Site::protocol() const {
-    if (scheme == Scheme::Tcp) return Protocol::Tcp;
+    if (scheme == Scheme::Tcp || scheme == Scheme::Tls) return Protocol::Tcp;
     if (scheme == Scheme::Udp) return Protocol::Udp;
     return std::nullopt;
 }

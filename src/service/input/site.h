@@ -18,7 +18,7 @@ inline constexpr std::uint16_t standard_http_port = 80;
 inline constexpr std::uint16_t standard_https_port = 443;
 
 /// How visitors connect.
-enum class Scheme : std::uint8_t { Unspecified, Http, Https, Tcp, Udp };
+enum class Scheme : std::uint8_t { Unspecified, Http, Https, Tcp, Udp, Tls };
 
 struct Site {
     Scheme scheme = Scheme::Unspecified;

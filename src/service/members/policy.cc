@@ -179,7 +179,7 @@ std::string page_in_maintenance(const Options& options, const RoutingPolicy& pol
 bool can_hold_requests(const Application& application) {
     const Options& options = *application.options;
     // The proxy serves folders and redirects itself, so there is no process to wait for.
-    return has_requests(application) && options.folder.empty() && options.redirect_to.empty();
+    return has_requests(application) && !is_static_folder(options) && options.redirect_to.empty();
 }
 
 std::optional<RefusalCause> unsupported(const RoutingPolicy& policy,

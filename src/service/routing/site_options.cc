@@ -26,10 +26,12 @@ void take_local_path(Application& routed, const RouteGroup& group) {
     Options options = *routed.options;
     options.folder = has_one ? local->application->options->folder : "";
     options.application_socket = has_one ? local->application->options->application_socket : "";
+    options.php = has_one ? local->application->options->php : std::nullopt;
+    options.php_fpm = has_one ? local->application->options->php_fpm : "";
     options.folder_prefix.clear();
     if (has_one) inherit_folder_prefix(options, *local->application->options);
     if (has_one && !options.spa) options.spa = local->application->options->spa;
-    if (options.folder.empty()) options.spa.reset();
+    if (!is_static_folder(options)) options.spa.reset();
     routed.options = SharedOptions(std::move(options));
     if (has_one) routed.application_port = discard_port;
 }

@@ -34,10 +34,11 @@ using TargetPaths = std::map<std::string, TargetPath, std::less<>>;
 /// Identifies the announcements that with_paths_apart() makes from one application.
 Application target_identity(const Application& application, const Domain& domain) {
     const Options& options = *application.options;
-    Application target =
-        place_with(application, {.application_host = options.application_host,
-                                 .folder = options.folder,
-                                 .application_socket = options.application_socket});
+    Application target = place_with(application, {.application_host = options.application_host,
+                                                  .folder = options.folder,
+                                                  .application_socket = options.application_socket,
+                                                  .php = options.php,
+                                                  .php_fpm = options.php_fpm});
     target.domains = {domain};
     return with_paths(std::move(target), {});
 }

@@ -99,18 +99,19 @@ struct Failovers::Group {
             return each->application->options->shared_data.value_or(false);
         });
     }
-    /// A folder or a redirect stores nothing.
+    /// A static folder or a redirect stores nothing.
     [[nodiscard]] bool is_read_only() const {
         return !all.empty() && std::ranges::all_of(all, [](const Candidate* each) {
             const Options& options = *each->application->options;
-            return !options.folder.empty() || !options.redirect_to.empty();
+            return is_static_folder(options) || !options.redirect_to.empty();
         });
     }
     /// The proxy reports the methods of HTTP requests, and the kernel the use of TCP ports.
     [[nodiscard]] bool is_observable() const {
         return std::ranges::all_of(all, [](const Candidate* each) {
             const Application& application = *each->application;
-            return has_requests(application) && application.options->application_socket.empty();
+            return has_requests(application) && application.options->application_socket.empty() &&
+                   !runs_php(*application.options);
         });
     }
     [[nodiscard]] std::set<Endpoint> endpoints() const {

@@ -4,6 +4,7 @@
 
 #include "base/strings.h"
 #include "service/application/access_control.h"
+#include "service/application/folder_prefix.h"
 #include "service/table/folder_urls.h"
 #include "service/table/places.h"
 
@@ -32,11 +33,23 @@ bool takes_formats(const HostRoutes& host, const RouteMatcher& matcher) {
     const RouteMatcher* const around = host.match(stem + ".*");
     if (around == nullptr || around->is_closed() || around->serves_folder()) return false;
     if (matcher.is_closed()) return true;  // Its target and its guards are not known.
-    if (matcher.options().strip_prefix == true ||
+    if ((matcher.options().strip_prefix == true && !matcher.serves_php()) ||
         !have_common_target(*matcher.route, *around->route))
         return false;
     return !weaker_rules(around->options(), matcher.options()).empty() ||
            (is_weaker(*around, matcher) && !is_weaker(matcher, *around));
+}
+
+std::optional<std::size_t> front_controller_offset(const HostRoutes& host,
+                                                   const RouteMatcher& matcher) {
+    if (!matcher.ignores_case || !(matcher.is_closed() || matcher.serves_php())) return {};
+    for (const std::string_view outer : paths_around(matcher.path)) {
+        const RouteMatcher* const around = host.find(outer);
+        if (around == nullptr || around == &matcher || !around->serves_php()) continue;
+        if (!matcher.is_closed() && around->options().folder != matcher.options().folder) break;
+        return stripped_prefix(around->options(), around->path).size();
+    }
+    return {};
 }
 
 }  // namespace scrimp::service

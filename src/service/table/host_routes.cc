@@ -31,8 +31,13 @@ std::span<const RouteMatcher> HostRoutes::rules() const {
 const RouteMatcher* HostRoutes::match(std::string_view url) const {
     if (!url.starts_with('/')) return nullptr;
     std::size_t first = matchers_.size();
-    // The key of a matcher ends at a slash or a dot of the URL, or at the end of the URL.
     const std::string bare = without_parameters(url);
+    if (lower(bare).find(front_controller) != std::string::npos) {
+        const auto found = std::ranges::find_if(
+            matchers_, [url](const RouteMatcher& each) { return each.matches(url); });
+        return found == matchers_.end() ? nullptr : &*found;
+    }
+    // The key of a matcher ends at a slash or a dot of the URL, or at the end of the URL.
     for (std::string_view prefix = bare;; prefix = prefix.substr(0, prefix.find_last_of("/."))) {
         for (const auto& [key, position] : entries_with(page_stem(prefix))) {
             if (position < first && matchers_[position].matches(url)) first = position;

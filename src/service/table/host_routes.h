@@ -1,6 +1,7 @@
 // The matchers of one host on one port, in the order in which the proxies try them.
 //
-// Cost: a lookup does one binary search for each slash and dot of the URL.
+// Cost: a lookup does one binary search for each slash and dot of the URL. A URL with
+// /index.php is compared with every matcher.
 #pragma once
 
 #include <cstddef>

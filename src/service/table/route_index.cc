@@ -20,8 +20,10 @@ RouteIndex::RouteIndex(const RoutingTable& table, std::uint16_t redirecting_port
     for (auto& [key, routes] : hosts_) {
         routes.separate_spellings();
         // Shorter paths come first, because they decide which matcher encloses a longer one.
-        for (RouteMatcher& each : std::views::reverse(routes.matchers_))
+        for (RouteMatcher& each : std::views::reverse(routes.matchers_)) {
             each.has_formats = takes_formats(routes, each);
+            each.front_controller_at = front_controller_offset(routes, each);
+        }
         std::vector<RouteMatcher> data = data_file_matchers(routes);
         std::ranges::move(data, std::back_inserter(routes.matchers_));
         if (!data.empty()) routes.sort();

@@ -46,13 +46,23 @@ bool RouteMatcher::matches(std::string_view url) const {
         return is_page_data(pattern, url);
     };
     if (is_for_data()) return std::ranges::any_of(data_files, matches_url);
-    const std::string bare = ignores_case ? without_parameters(url) : std::string(url);
+    std::string bare = ignores_case ? without_parameters(url) : std::string(url);
+    if (front_controller_at) bare = without_front_controller(bare, *front_controller_at);
     if (contains(bare)) return true;
     if (const std::string_view stem = without_slash(path);
         has_formats && equal_but_for_case(std::string_view(bare).substr(0, stem.size()), stem))
         return bare.size() == stem.size() || bare[stem.size()] == '.';
     if (has_aliases) return is_alias_of(path, url);
     return directory && equal_but_for_case(*directory, without_slash(url));
+}
+
+std::string without_front_controller(std::string_view url, std::size_t offset) {
+    const std::size_t size = front_controller.size();
+    std::string_view rest = url.substr(std::min(offset, url.size()));
+    while (rest.size() > size && rest[size] == '/' &&
+           equal_but_for_case(rest.substr(0, size), front_controller))
+        rest.remove_prefix(size);
+    return std::string(url.substr(0, offset)).append(rest);
 }
 
 bool restricts_clients(const Options& options) {

@@ -39,11 +39,14 @@ struct RouteMatcher {
     std::vector<std::string> data_files{};
     /// The rank of the path from which the data files are taken. They are tried just before it.
     PathRank taken_from{};
+    /// If this is set, the matcher also receives the URLs that have /index.php at this offset.
+    std::optional<std::size_t> front_controller_at{};
 
     [[nodiscard]] const Options& options() const { return *application->options; }
     [[nodiscard]] bool is_closed() const { return route == nullptr; }
     [[nodiscard]] bool is_for_data() const { return !data_files.empty(); }
-    [[nodiscard]] bool serves_folder() const { return !is_closed() && !options().folder.empty(); }
+    [[nodiscard]] bool serves_folder() const { return !is_closed() && is_static_folder(options()); }
+    [[nodiscard]] bool serves_php() const { return !is_closed() && runs_php(options()); }
     /// Returns true if the path is closed, guarded or rate-limited.
     [[nodiscard]] bool is_restricted() const;
 
@@ -60,6 +63,12 @@ struct RouteMatcher {
                                !is_for_data(), path_rank(), std::cref(data_files));
     }
 };
+
+/// The script that receives a PHP application's URLs, with or without its name in the URL.
+inline constexpr std::string_view front_controller = "/index.php";
+
+/// Returns the URL without any repetitions of front_controller at this offset.
+[[nodiscard]] std::string without_front_controller(std::string_view url, std::size_t offset);
 
 /// Returns true if the application has a guard or a rate limit.
 [[nodiscard]] bool restricts_clients(const Options& options);

@@ -1,0 +1,31 @@
+// How the proxy asks the node whether .htaccess files deny a file of a PHP application.
+//
+// The proxy sends a GET with the headers below to htaccess_socket_of(), and only if such a file
+// exists. Status 204 allows the request and 403 denies it. Without a response, the visitor receives
+// the site's error page.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace scrimp::proxy {
+
+/// These are the members of service::RequestedFile.
+inline constexpr std::string_view htaccess_root_header = "scrimp-root";
+inline constexpr std::string_view htaccess_path_header = "scrimp-path";
+inline constexpr std::string_view htaccess_prefix_header = "scrimp-prefix";
+
+/// If a PHP application has this subfolder with an index.php, only the subfolder is served.
+inline constexpr std::string_view php_public_folder = "/public";
+
+/// Debian's WordPress keeps uploads, themes and plugins in a wp-content folder outside its web
+/// root.
+inline constexpr std::string_view debian_wordpress = "/usr/share/wordpress";
+inline constexpr std::string_view debian_wordpress_data = "/var/lib/wordpress";
+
+/// The name is as long as "hold.sock", so the path fits too.
+[[nodiscard]] inline std::string htaccess_socket_of(std::string_view hold_socket) {
+    return std::string(hold_socket.substr(0, hold_socket.rfind('/') + 1)) + "deny.sock";
+}
+
+}  // namespace scrimp::proxy

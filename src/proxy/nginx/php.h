@@ -1,0 +1,34 @@
+// The nginx locations of a PHP application.
+//
+// As for a folder (proxy/nginx/folder.h), the place's own location only checks the guards. A named
+// location then chooses the file: an existing script, an existing static file, or else index.php.
+// Only a file that exists is passed to php-fpm, so /upload.jpg/x.php cannot run the upload.
+//
+// nginx cannot read .htaccess files. It looks for them in the file's folders, and asks the node if
+// it finds one (proxy/generator/htaccess_gate.h). Nearly every application has one in its web root,
+// so that one is ignored for scripts and media. They are then served while the node is stopped.
+#pragma once
+
+#include <functional>
+
+#include "proxy/generator/text.h"
+#include "proxy/nginx/location.h"
+
+namespace scrimp::proxy {
+
+/// Writes to the http block what PHP applications need, if the table has one.
+void write_php_maps(Text& text, const service::RoutingTable& table);
+
+/// Writes to the open location of the place, after its guards. An `if` that does not return would
+/// disable these directives.
+void write_php_entry(Text& text, const NginxPlace& place);
+
+/// Writes the site's settings to a location. One that runs scripts also needs the request headers,
+/// the limits and the error pages.
+using PhpSettingsWriter = std::function<void(bool runs_scripts)>;
+
+/// Writes the locations that follow write_php_entry().
+void write_php_locations(Text& text, const NginxPlace& place,
+                         const PhpSettingsWriter& write_settings);
+
+}  // namespace scrimp::proxy
