@@ -7,10 +7,11 @@ SCRIMP_SEED selects. SCRIMP_FEATURES=limit,tcp and SCRIMP_EVENTS=rush,drain sele
 """
 
 import os
+import pathlib
 import random
 import unittest
 
-from harness.booted import BootedCase
+from harness.booted import PACKAGES, BootedCase, debian_image
 from harness.crossed import neighbours  # noqa: F401 (it adds events)
 from harness.crossed.events import EVENTS, Stage
 from harness.crossed.features import FEATURES, QUIET, QUIET_VISITORS, CrossedWorld
@@ -30,9 +31,17 @@ def chosen(kind: str, names: list[str], count: int) -> list[str]:
     return names if WHOLE else random.Random(SEED).sample(names, count)
 
 
+FEATURE_NAMES = chosen("FEATURES", list(FEATURES), 4)
+
+
 class Crossed(BootedCase):
+    @classmethod
+    def make_image(cls) -> pathlib.Path:
+        """Only the feature `php` needs a larger image."""
+        return debian_image((*PACKAGES, "php-fpm") if "php" in FEATURE_NAMES else PACKAGES)
+
     def test_every_feature_survives_every_event(self) -> None:
-        features, events = chosen("FEATURES", list(FEATURES), 4), chosen("EVENTS", list(EVENTS), 3)
+        features, events = FEATURE_NAMES, chosen("EVENTS", list(EVENTS), 3)
         report(f"{features} with {events}; {load_text()}")
         with self.diagnosis_on_failure():
             world = CrossedWorld(self, features)

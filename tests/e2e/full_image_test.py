@@ -14,7 +14,8 @@ import lockout_test
 from harness.client import HeldRequest
 from harness.container_hosts import IMAGE, INTERNET, VPS, ComposeCase, ComposeHost, set_up_internet
 from harness.containers import KIND
-from harness.pages import commands_of, files_of, section_of
+from harness.pages import command_of, commands_of, files_of, section_of
+from harness.php import php_fpm_program
 from harness.process import ROOT, Process, run
 
 UP, SERVE = commands_of("docker.md", "Start a balancer")
@@ -181,6 +182,33 @@ class Short(ComposeCase):
         vps.wait_healthy()
         self.assertEqual(identity(), before)
         self.assertIn("allow was added", vps.run("scrimplb events --since 1d"))
+
+
+class Php(ComposeCase):
+    def test_a_php_fpm_container_runs_a_site(self):
+        vps = ComposeHost(self, "vps", VPS, "compose.yaml")
+        site = vps.folder / "site"
+        (site / "data").mkdir(parents=True)
+        (site / "index.php").write_text("<?php echo $_SERVER['HTTPS'], ' ', gethostname();")
+        (site / "data/.htaccess").write_text("Require all denied\n")
+        (site / "data/a.txt").touch()
+        (site / "pool.ini").write_text("[global]\nerror_log=/dev/null\n[www]\nuser=33\ngroup=33\n"
+                                       "listen=9000\npm=static\npm.max_children=2\n")
+        volume = f"{site}:/srv/dokuwiki:ro"
+        vps.configure(volumes=[volume])
+        vps.compose(UP)
+        vps.wait_healthy()
+        self.assertIn("--php-fpm 9000", " ".join(
+            vps.try_run("scrimplb serve wiki.example.com /srv/dokuwiki --php").stdout.split()))
+        programs = [each for each in ("/usr", "/lib", "/lib64") if pathlib.Path(each).exists()]
+        vps.engine("run", "--detach", "--hostname=php", "--publish=127.0.0.1:9000:9000",
+                   f"--volume={volume}", *(f"--volume={each}:{each}:ro" for each in programs),
+                   f"--entrypoint={php_fpm_program()}", "app", "-Fny", "/srv/dokuwiki/pool.ini")
+        serve = command_of("php.md", "scrimplb serve wiki")
+        vps.wait(lambda: vps.try_run(serve).returncode == 0, "php-fpm has started")
+        visit = "curl -sk --resolve wiki.example.com:443:127.0.0.1 https://wiki.example.com"
+        self.assertEqual(vps.run(f"{visit}/a/page"), "on php")
+        self.assertIn("403 Forbidden", vps.run(f"{visit}/data/a.txt"))
 
 
 class Long(ComposeCase):

@@ -55,6 +55,7 @@ class BootedCase(unittest.TestCase):
     folder: pathlib.Path
     image: pathlib.Path
     packages: pathlib.Path
+    disk_megabytes = 256
 
     @classmethod
     def make_image(cls) -> pathlib.Path:
@@ -75,7 +76,8 @@ class BootedCase(unittest.TestCase):
 
     def boot(self, name: str) -> SystemdMachine:
         machine = SystemdMachine(name, pathlib.Path(tempfile.mkdtemp(dir=self.folder)),
-                                 f"10.0.0.{len(self.machines) + 1}", self.image)
+                                 f"10.0.0.{len(self.machines) + 1}", self.image,
+                                 megabytes=self.disk_megabytes)
         self.machines.append(machine)
         self.addCleanup(machine.close)
         machine.boot()

@@ -188,6 +188,10 @@ class Element:
     def fill(self, text):
         """Of a field: this, and nothing of what was in it."""
         self._browser._do(f"{self._path}/clear")
+        self.type(text)
+
+    def type(self, text):
+        """For a file input, `text` is the path of the file."""
         self._browser._do(f"{self._path}/value", {"text": text})
 
     def label(self):

@@ -22,6 +22,27 @@ LIMIT = 20
 _SECOND_PORT_OFFSET, _NEW_PORT_OFFSET = 100, 200
 _LINK_SECRET = "5" * 32
 _LINK_HASH = hashlib.md5(_LINK_SECRET.encode()).hexdigest()
+_PHP_APPLICATION = f"""<?php
+if ($_SERVER['REQUEST_URI'] == '/slow') sleep({application.SLOW_SECONDS:.0f});
+header('X-Served-By: php lb');
+"""
+_PHP_POOL = """[global]
+error_log=syslog
+process_control_timeout=10s
+[www]
+user=www-data
+listen=127.0.0.1:{port}
+pm=static
+pm.max_children=60
+"""
+_PHP_UNIT = """[Service]
+Type=notify
+ExecStart=sh -c 'exec /usr/sbin/php-fpm[0-9]* -F -y /srv/{unit}.conf'
+KillSignal=SIGQUIT
+KillMode=mixed
+[Install]
+WantedBy=multi-user.target
+"""
 
 
 class Feature:
@@ -346,6 +367,46 @@ class Tcp(Feature):
     options = ("protocol", "listen-port")
     flags = f"--protocol tcp --listen-port {site.tcp_port}"
     has_spare = False
+
+
+@feature
+class TcpWithTls(Tcp):
+    site = Site("tls", 8015, ("b1", "b2"), tcp_port=8883)
+    options = ("tls",)
+    flags = f"--protocol tcp --listen-port {site.tcp_port} --tls"
+
+
+@feature
+class Php(Feature):
+    """The events happen to the master of php-fpm and to all its workers."""
+
+    site = Site("php", 8016, ("lb",))
+    options = ("php", "php-fpm")
+    has_spare = False
+
+    def set_up(self) -> None:
+        self.machine.run("mkdir -p /srv/php/data; cd /srv/php/data; touch a.txt;"
+                         "echo 'Require all denied' >.htaccess")
+        self.machine.file("/srv/php/index.php").write_text(_PHP_APPLICATION)
+        self.machine.file(f"/srv/{self.unit}.conf").write_text(_PHP_POOL.format(port=self.port))
+        self.machine.file(f"/etc/systemd/system/{self.unit}.service").write_text(
+            _PHP_UNIT.format(unit=self.unit))
+        self.machine.run(f"systemctl enable --now {self.unit}; scrimplb serve {self.site.domain} "
+                         f"/srv/php --name php --php-fpm {self.port}")
+
+    def visitors(self, visitors: Visitors) -> list[Visitor]:
+        return [*super().visitors(visitors), Visitor(self.site, form_bytes=300_000),
+                Visitor(self.site, "/data/a.txt", is_stranger=True)]
+
+    def signal(self, name: str) -> None:
+        self.machine.run(f"systemctl kill --signal={name} {self.unit}")
+
+    def switch(self) -> None:
+        old_unit = self.unit
+        self.port += _NEW_PORT_OFFSET
+        self.unit = f"php-{self.port}"
+        self.set_up()
+        self.machine.run(f"systemctl stop {old_unit}")
 
 
 QUIET = Site("quiet", 8020, ("b2",))

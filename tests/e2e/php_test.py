@@ -1,0 +1,334 @@
+"""PHP applications, as docs/php.md describes them. php_applications_test.py has real ones."""
+
+import base64
+import json
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import unittest
+
+from harness import login
+from harness.case import WEB
+from harness.fleet import DEGRADED, FAILED, OFFICE, PATIENCE, VISITOR, WELL
+from harness.pages import command_of
+from harness.php import PhpFpm
+from harness.proxy import read
+from harness.wait import wait_until
+from one_machine_test import OTHER, USAGE, OneMachine
+
+SCRIPT = """<?php // SOURCE
+if (isset($_GET['status'])) http_response_code((int) $_GET['status']);
+if (isset($_GET['public'])) header('Cache-Control: max-age=3600');
+if (isset($_GET['stream'])) {
+    while (ob_get_level()) ob_end_flush();
+    echo "first\\n"; flush();
+    while (!file_exists(__DIR__ . '/go')) { usleep(10000); clearstatcache(); }
+    exit("last\\n");
+}
+echo json_encode(['ran' => basename(__FILE__), 'body' => strlen(file_get_contents('php://input')),
+                  'file' => $_FILES['file']['size'] ?? 0, ...$_SERVER]);
+"""
+DENY = "<IfModule mod_authz_core.c>\r\n  Require all denied\r\n</IfModule>\r\n"
+BROWSER = {"Accept": "text/html", "Sec-Fetch-Dest": "document"}
+
+
+class PhpCase(OneMachine):
+    def setUp(self):
+        super().setUp()
+        self.log = pathlib.Path(self.directory, "requests.log")
+        self.lb = self.start(reload_interval="10ms", access_log=str(self.log))
+        self.php = self.start_php(f"{self.directory}/php.sock")
+        self.root = self.build("index.php")
+
+    def start_php(self, listen):
+        php = PhpFpm(self.directory, listen, prefix=self.lb.network.command())
+        self.addCleanup(php.stop)
+        return php
+
+    def build(self, *names, folder="app"):
+        """A file that is not a script contains its own name."""
+        for name in names:
+            self.write(f"{folder}/{name}", SCRIPT if ".php" in name.lower() else name)
+        return os.path.join(self.directory, folder)
+
+    def change(self, *words, **options):
+        output = self.type(self.lb, *words, **options)
+        self.lb.wait_for_old_workers()
+        return " ".join(output.split())
+
+    def serve(self, *flags, site=WEB, root="", **options):
+        return self.change("serve", site, root or self.root, "--php-fpm", self.php.listen, *flags,
+                           **options)
+
+    def seen(self, path, domain=WEB, **request):
+        response = self.lb.get(domain, path, **request)
+        self.assertEqual(response.status, 200, f"{path}: {response}")
+        return json.loads(response.body)
+
+    def expect(self, status, *paths, domain=WEB, **request):
+        for path in paths:
+            response = self.lb.get(domain, path, **request)
+            self.assertEqual(response.status, status, f"{path}: {response}")
+            self.assertNotIn("SOURCE", response.body, path)
+
+    def curl(self, path, *flags):
+        return ["curl", "--silent", "--insecure", "--max-time", str(PATIENCE), "--connect-to",
+                f"::{self.lb.address}", *flags, f"https://{WEB}{path}"]
+
+
+class Requests(PhpCase):
+    def test_each_url_reaches_its_file(self):
+        self.build("api.php", "blog/index.php", "docs/index.html", "a.mjs", "a.zip", "x.jpg")
+        for domain, prefix in ((WEB, ""), (OTHER, "/wiki")):
+            self.serve(site=domain + prefix)
+            for url, script, info in (
+                    ("/", "/index.php", None), ("/2027/hello/?a=1", "/index.php", None),
+                    ("/api.php/v1/x.php", "/api.php", "/v1/x.php"),
+                    ("/wiki/.NET", "/index.php", None),
+                    ("/blog/", "/blog/index.php", None), ("/index.php/.a", "/index.php", "/.a")):
+                seen = self.seen(prefix + url, domain)
+                self.assertEqual(
+                    [seen.get(name) for name in
+                     ("REQUEST_URI", "SCRIPT_NAME", "SCRIPT_FILENAME", "PATH_INFO")],
+                    [prefix + url, prefix + script, self.root + script, info])
+            for url, body, kind in (("/docs/", "docs/index.html", "text/html"),
+                                    ("/a.mjs", "a.mjs", "text/javascript"),
+                                    ("/a.zip", "a.zip", "")):
+                response = self.lb.get(domain, prefix + url)
+                self.assertEqual(response.body, body)
+                self.assertIn(kind, response.headers["content-type"])
+            self.assertEqual(self.lb.get(domain, f"{prefix}/blog?a=1").headers["location"],
+                             f"https://{domain}:443{prefix}/blog/?a=1")
+            self.expect(404, *(prefix + each for each in ("/x.jpg/y.php", "/gone.php")),
+                        domain=domain)
+        self.expect(500, "/?status=500")
+
+    def test_the_application_sees_the_visitor_and_nothing_forged(self):
+        self.serve("--request-headers", "X-Env=live", "--response-headers", "X-Own=1")
+        forged = dict.fromkeys(("X-Forwarded-For", "X_Real_IP", "Proxy", "X-Env", "X_Env"),
+                               "forged")
+        seen = self.seen("/", headers={**forged, "Host": f"{WEB}:8443",
+                                       "Authorization": "Bearer a"})
+        self.assertNotIn("forged", seen.values())
+        self.assertEqual([seen[name] for name in (
+            "HTTPS", "SERVER_NAME", "SERVER_PORT", "HTTP_HOST", "REMOTE_ADDR", "HTTP_X_ENV",
+            "HTTP_AUTHORIZATION")], ["on", WEB, "8443", f"{WEB}:8443", VISITOR, "live", "Bearer a"])
+        headers = self.lb.get().headers
+        self.assertEqual((headers["x-own"], headers.get("cache-control")), ("1", None))
+        self.assertIn("strict-transport-security", headers)
+        self.serve(site=f"http://{OTHER}")
+        plain = json.loads(subprocess.check_output(
+            ["curl", "--silent", "--connect-to", f"::{self.lb.address}", f"http://{OTHER}/"]))
+        self.assertEqual((plain.get("HTTPS"), plain["SERVER_PORT"]), (None, "80"))
+        wait_until(lambda: f'/unix:{self.php.listen}"' in read(self.log), PATIENCE, "it is logged")
+
+    def test_uploads_and_streams(self):
+        self.serve()
+        command = command_of("php.md", "printf").replace("/srv/wordpress", self.root)
+        subprocess.run(command, shell=True, check=True)
+        self.php.stop()  # PHP remembers for five minutes that the file was missing.
+        self.php.start()
+        photo = self.write("photo", 20_000_000 * "x")
+        for flags in (["--http2"], ["--http1.1"], ["--http1.1", "-HTransfer-Encoding: chunked"]):
+            seen = json.loads(subprocess.check_output(self.curl("/", *flags, f"-Ffile=@{photo}")))
+            self.assertEqual(seen["file"], 20_000_000, flags)
+        unknown_length = subprocess.check_output(self.curl("/a", "-T-"), input=bytes(70_000))
+        self.assertEqual(json.loads(unknown_length)["body"], 70_000)
+        with subprocess.Popen(self.curl("/?stream", "--no-buffer", "--compressed"),
+                              stdout=subprocess.PIPE) as stream:
+            self.assertEqual(stream.stdout.readline(), b"first\n")
+            self.build("go")
+            self.assertEqual(stream.stdout.read(), b"last\n")
+        self.expect(413, "/", method="POST", headers={"Content-Length": str(101 << 20)})
+        self.change("set", WEB, "body-limit", "1k")
+        self.expect(413, "/", method="POST", body=bytes(2000))
+
+    def test_a_deployment_by_link_runs_the_new_code_at_once(self):
+        link = pathlib.Path(self.directory, "current")
+        link.symlink_to(self.root)
+        self.serve(root=str(link))
+        link.unlink()
+        link.symlink_to(new := self.build("index.php", folder="v2"))
+        self.assertEqual(self.seen("/")["SCRIPT_FILENAME"], f"{new}/index.php")
+
+
+class PrivateFiles(PhpCase):
+    def test_source_and_data_are_never_sent(self):
+        private = (".env", ".git/config", "a/.b/c.php", "c.php.bak", "c.php~", "c.PHP", "c.php5",
+                   "c.phtml", "c.inc", "c.php.gz", "debug.log", "db.sqlite", "dump.sql.gz", "a\nb")
+        self.build(*private, ".well-known/security.txt")
+        self.serve()
+        self.expect(404, *(f"/{each}".replace("\n", "%0A") for each in private), "/c.PHP/x")
+        self.expect(200, "/.well-known/security.txt", "/index.php/", "/index.php%2F", "//index.php")
+        self.expect(404, "/index.php%20", "/index.php.", "/index.php%0A", "/INDEX.PHP")
+
+    def test_htaccess_applies_from_the_moment_that_it_is_written(self):
+        deep = "a/" * 14
+        self.build("data/a.txt", "data/x.php", "data/index.html", "data/b/c/d.png", "up/a.png",
+                   "up/x.php", f"{deep}a.png", "app.yml", "open.yml", "données/é +?.txt")
+        self.serve("--cache")
+        denied = ("/data/a.txt", "/data/x.php", "/data/x.php/y", "/data/", "/data/b/c/d.png",
+                  "//data//a.txt", "/up/x.php", f"/{deep}a.png", "/app.yml",
+                  "/donn%C3%A9es/%C3%A9%20+%3F.txt")
+        self.expect(200, *denied)
+        for folder in ("data", deep, "données"):
+            self.write(f"app/{folder}/.htaccess", DENY)
+        self.write("app/up/.htaccess", "<Files *.php>\ndeny from all\n</Files>\n")
+        self.write("app/.htaccess", '<FilesMatch "^app\\.(?:yml|twig)$">\nRequire all denied\n')
+        self.expect(403, *denied)
+        self.expect(403, *denied, headers={"Cookie": "session=1"})
+        self.expect(200, "/up/a.png", "/open.yml", "/")
+        self.assertIn(f"{self.root}/data/.htaccess", self.lb.node.log())
+        self.build("a.css")
+        self.lb.node.kill()
+        self.expect(200, "/", "/a.css")
+        self.expect(503, "/data/a.txt", "/up/a.png", headers={"Cookie": "session=1"})
+        self.lb.start()
+        self.expect(200, "/up/a.png")
+
+    def test_a_project_is_never_published(self):
+        laravel = self.build("composer.json", "storage/a.txt", "public/index.php", "public/a.txt",
+                             folder="laravel")
+        self.assertIn(f"only {laravel}/public is published", self.serve(root=laravel))
+        self.assertEqual(self.lb.get(WEB, "/a.txt").body, "public/a.txt")
+        for url in ("/composer.json", "/storage/a.txt", "/public/../composer.json"):
+            self.assertEqual(self.seen(url)["SCRIPT_FILENAME"], f"{laravel}/public/index.php")
+        for words in (("serve", WEB, laravel), ("unset", WEB, "php-fpm")):
+            self.assertIn("Add --php", self.change(*words, status=FAILED))
+        drupal = self.build("composer.json", "web/index.php", folder="drupal")
+        self.assertIn(f"Serve {drupal}/web", self.serve(root=drupal, status=FAILED))
+        self.write("app/data/.htaccess", DENY)
+        self.assertIn("Add --php", self.change("serve", WEB, self.root, status=FAILED))
+        self.write("app/.htaccess", "AuthType Basic\nRequire valid-user\n")
+        self.assertIn("Add a guard", self.serve(status=FAILED))
+        self.serve("--allow", OFFICE)
+
+
+class Features(PhpCase):
+    def test_a_guard_covers_every_url_of_its_page(self):
+        for domain, prefix in ((WEB, ""), (OTHER, "/wiki")):
+            self.serve(site=domain + prefix, root=self.build(
+                "index.php", "admin.php", "admin/index.php", "admin/a.png", folder=domain))
+            self.change("set", f"{domain}{prefix}/admin", "allow", OFFICE)
+            urls = [prefix + each for each in (
+                "/admin/", "/admin/users", "/admin.php", "/admin/a.png", "/index.php/admin",
+                "/index.php//Admin/x", "/index.php/index.php/admin", "/index.php/admin.json")]
+            self.expect(403, *urls, f"{prefix}/INDEX.PHP/admin", domain=domain)
+            self.expect(200, *urls, domain=domain, source=OFFICE)
+            self.expect(200, f"{prefix}/index.php/administrator", domain=domain)
+            self.expect(404, f"{prefix}/index.phpadmin", f"{prefix}/x/index.php/admin",
+                        domain=domain)
+            self.assertIn("allow", self.change("explain", f"{domain}{prefix}/index.php/admin"))
+        self.assertIn("Leave out that part",
+                      self.change("set", f"{WEB}/index.php/users", "allow", OFFICE, status=FAILED))
+
+    def test_passwords_links_and_single_sign_on(self):
+        self.build("a.png", "data/a.txt")
+        self.write("app/data/.htaccess", DENY)
+        self.serve("--basic-auth", "ann", typed="correct horse battery\n")
+        credentials = base64.b64encode(b"ann:correct horse battery").decode()
+        password = {"Authorization": "Basic " + credentials}
+        self.expect(401, "/", "/a.png", "/index.php")
+        self.expect(200, "/", "/a.png", headers=password)
+        self.expect(403, "/data/a.txt", headers=password)
+        key = re.search(r"Scrimplb-Key: (\w+)", self.change("share", WEB, "gran"))[1]
+        seen = self.seen("/", headers={"Scrimplb-Key": key})
+        self.assertEqual(seen["HTTP_X_FORWARDED_SHARE"], "gran")
+        self.assertNotIn(key, str(seen))
+        with self.lb.network.enter():
+            service = login.Login("127.0.0.1")
+        self.addCleanup(service.close)
+        self.change("serve", OTHER, str(service.server_port), "--name", "sso")
+        self.serve("--forward-auth", "sso" + login.PATH, "--skip-auth-preflight", "--drop-guards")
+        self.expect(302, "/", "/a.png")
+        self.assertEqual(self.seen("/", headers={"Cookie": "session=bo"})["HTTP_REMOTE_USER"], "bo")
+        preflight = self.seen("/", method="OPTIONS", headers={
+            "Origin": "https://a.example", "Access-Control-Request-Method": "PUT",
+            "Remote-User": "root"})
+        self.assertNotIn("HTTP_REMOTE_USER", preflight)
+
+    def test_limits_maintenance_and_a_deployment(self):
+        self.serve("--concurrency-limit", "1")
+        self.assert_ends(self.command(self.lb, "deploy", WEB, "--", "true"), WELL)
+        self.assertEqual(self.seen("/", method="POST", body=bytes(100_000))["body"], 100_000)
+        self.change("maintenance", "on", WEB)
+        self.lb.wait_answer(503)
+        self.change("maintenance", "off", WEB)
+        self.lb.wait_answer(200)
+        self.change("set", WEB, "rate-limit", "2/m")
+        self.assertIn(429, [self.lb.get().status for _ in range(5)])
+
+    def test_status_counts_the_applications_errors(self):
+        self.serve()
+        self.expect(500, *20 * ["/?status=500"])
+        self.lb.wait_problem("app-errors")
+
+    def test_status_names_a_stopped_php_fpm_and_the_cache_stands_in(self):
+        self.serve("--cache")
+        responses = [self.lb.get(WEB, "/?public", headers=BROWSER) for _ in range(2)]
+        self.assertEqual([each.headers["x-cache-status"] for each in responses], ["MISS", "HIT"])
+        seen = json.loads(responses[1].body)
+        self.assertEqual([seen[name] for name in ("HTTPS", "SERVER_NAME", "SERVER_PORT")],
+                         ["on", WEB, "443"])
+        self.lb.wait_status(WELL)
+        self.php.stop()
+        self.expect(503, "/other")
+        self.lb.wait_problem("app-not-listening", f"php-fpm is not running at {self.php.listen}")
+        self.lb.wait_status(DEGRADED, "Start php-fpm")
+        self.expect(200, "/?public", headers=BROWSER)
+        self.php.start()
+        self.lb.wait_answer(200, path="/other")
+
+
+class Serve(PhpCase):
+    def test_a_port_works_like_a_socket(self):
+        words = shlex.split(command_of("php.md", "scrimplb serve wiki"))[1:]
+        words[1:3] = WEB, self.root
+        self.assertIn("php-fpm is not running at 127.0.0.1:9000",
+                      self.change(*words, status=FAILED))
+        self.start_php("127.0.0.1:9000")
+        self.change(*words)
+        self.assertEqual(self.seen("/")["ran"], "index.php")
+
+    def test_it_changes_nothing_unless_the_front_page_runs(self):
+        missing = self.change("serve", WEB, self.root, "--php-fpm", "/run/none.sock", status=FAILED)
+        self.assertIn("apt install php-fpm", missing)
+        port = str(self.run_application(self.lb).port)
+        self.assertIn("fails a test request",
+                      self.change("serve", WEB, self.root, "--php-fpm", port, status=FAILED))
+        self.assertIn("folder as its target",
+                      self.change("serve", WEB, port, "--php", status=USAGE))
+        # Like a container without the volume, this php-fpm sees an empty folder.
+        blind = PhpFpm(self.directory, f"{self.directory}/blind.sock", prefix=(
+            "unshare", "--mount", "sh", "-c", f'mount -t tmpfs none {self.root}; exec "$@"', "sh"))
+        self.addCleanup(blind.stop)
+        self.assertIn(f"cannot read {self.root}/index.php", self.change(
+            "serve", WEB, self.root, "--php-fpm", blind.listen, status=FAILED))
+        self.write("app/index.php", "<?php nonsense(")
+        self.assertIn("status 500", self.serve("--allow", OFFICE, status=FAILED))
+        self.assertEqual(os.listdir(f"{self.directory}/apps-lb1"), [])
+
+    def test_another_balancer_learns_no_path(self):
+        self.serve("--allow", OFFICE)
+        other = self.start("lb2")
+        self.wait_together()
+        other.wait_status(DEGRADED, "only reachable from its own machine")
+        self.assertNotIn(self.directory, other.verb("members", "--format", "json").stdout)
+        self.type(other, "serve", WEB, self.root, "--php-fpm", self.php.listen, "--allow", OFFICE)
+        for balancer in (self.lb, other):
+            balancer.wait_answer(200, source=OFFICE)
+            balancer.wait_answer(403)
+
+
+class OtherProxies(PhpCase):
+    def test_php_and_tls_are_refused(self):
+        self.assertRegex(self.serve(status=FAILED), "php: .*use nginx")
+        port = self.run_application(self.lb).port
+        self.assertRegex(self.change("serve", f"tls://{WEB}:8883", str(port), status=FAILED),
+                         "tls: .*use nginx|caddy 2.6 can proxy only HTTP")
+
+
+if __name__ == "__main__":
+    unittest.main()
