@@ -77,7 +77,16 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
         if (subject.opened_at != alert.opened_at)
             subject = {.seen_at = now, .opened_at = alert.opened_at};
         const Level level = level_of(alert);
-        if (std::exchange(subject.level, level) != level) subject.since = now;
+        if (subject.level != level) {
+            subject.since = now;
+            if (subject.level == Level::Bad && subject.told == Level::Bad)
+                subject.failed_until = now;
+            if (level == Level::Bad) {
+                const bool is_repeated = std::exchange(subject.failure, alert.code) == alert.code;
+                subject.has_relapsed = is_repeated && now < subject.failed_until + relapse_time;
+            }
+            subject.level = level;
+        }
         if (subject.peer_told_bad == alert.is_bad) {
             subject.told = level;
             subject.peer_told_bad.reset();
@@ -85,6 +94,8 @@ std::vector<Alert> Notifier::update(Instant now, const std::vector<Alert>& alert
         // A site that alternates between degraded and down is reported only when it gets worse.
         if (alert.is_bad ? level <= subject.told : subject.told == Level::Good) continue;
         has_pending_ = true;
+        if (!alert.is_bad && subject.has_relapsed && now < subject.since + 2 * relapse_time)
+            continue;
         if (now - subject.since >= hold && (alert.is_bad || now >= good_news_at_)) {
             due.push_back(alert);
             is_overdue = is_overdue || now - subject.since >= hold + gathering_time;

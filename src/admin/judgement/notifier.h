@@ -4,6 +4,9 @@
 // A change must last notify_hold. All changes that are due go into one message. After a burst of
 // messages, further ones come at most every notify_interval. Each balancer waits notify_rank_delay
 // longer than the one before it by name, and skips what another has sent meanwhile.
+//
+// A site that fails again for the same reason within relapse_time is in a crash loop. Its next
+// recovery is reported only when it has lasted for twice that time.
 #pragma once
 
 #include <cstdint>
@@ -21,6 +24,7 @@ inline constexpr Duration notify_hold = std::chrono::seconds{5};
 inline constexpr Duration notify_rank_delay = std::chrono::seconds{10};
 /// With the burst, this stays below the 250 messages a day that ntfy.sh accepts.
 inline constexpr Duration notify_interval = std::chrono::minutes{6};
+inline constexpr Duration relapse_time = std::chrono::minutes{1};
 inline constexpr int notify_burst = 6;
 
 /// The state of one site or certificate.
@@ -69,6 +73,9 @@ class Notifier {
         Instant seen_at{};
         std::optional<Instant> opened_at{};
         bool is_being_told_down = false;
+        Instant failed_until = Instant::min();  ///< The end of its latest reported outage.
+        std::string failure{};                  ///< The code of that outage.
+        bool has_relapsed = false;
     };
 
     [[nodiscard]] static Level level_of(const Alert& alert);

@@ -92,8 +92,7 @@ TEST_F(Notifying, a_site_that_flaps_causes_no_flood_and_its_last_state_is_sent) 
         std::ranges::copy(pass(20s, change % 2 == 0), std::back_inserter(sent));
     }
     std::ranges::copy(pass(10min, false), std::back_inserter(sent));
-    EXPECT_LE(sent.size(), 20U);
-    EXPECT_EQ(sent.back(), "up");
+    EXPECT_EQ(sent, (std::vector<std::string>{"down", "up", "down", "up"}));
 }
 
 TEST_F(Notifying, a_day_of_flapping_stays_within_the_limit_of_ntfy) {
