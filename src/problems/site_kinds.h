@@ -83,7 +83,8 @@ inline constexpr ProblemKind container_not_ready{
 
 inline constexpr ProblemKind folder_missing{
     "folder-missing", ProblemSeverity::Error, "The site's folder is missing",
-    "The folder was deleted, moved or unmounted, or it is a symbolic link whose target is gone. "
+    "The folder was deleted, emptied, moved or unmounted, or it is a symbolic link whose target is "
+    "gone. "
     "Visitors receive 404. Restore the folder, or point the site to another one with `scrimplb set "
     "SITE folder PATH`. The problem ends by itself when the folder is back."};
 

@@ -2,8 +2,10 @@
 
 #include <sys/stat.h>
 #include <sys/xattr.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -52,6 +54,23 @@ bool is_folder_missing(const std::string& folder) {
     // The type is `none` after other errors, such as a denied permission.
     if (type == file_type::directory || type == file_type::none) return false;
     return !leads_into_tmp(folder) || !has_private_tmp();
+}
+
+bool has_index_file(const std::string& folder) {
+    return std::ranges::any_of(std::array{"/index.html", "/index.php"}, [&](const char* name) {
+        return access((folder + name).c_str(), F_OK) == 0;
+    });
+}
+
+/// Also returns true if the folder cannot be listed.
+bool has_visible_files(const std::string& folder) {
+    namespace fs = std::filesystem;
+    std::error_code error;
+    for (fs::directory_iterator each(folder, error); each != fs::end(each); each.increment(error)) {
+        if (!each->path().filename().string().starts_with('.') && !each->is_directory(error))
+            return true;
+    }
+    return static_cast<bool>(error);
 }
 
 /// Returns true if the mode denies the access, which is given as S_IROTH or S_IXOTH.
@@ -126,7 +145,7 @@ std::vector<Problem> FolderWatch::problems() const {
         const auto& [application, folder] = key;
         const auto broken = broken_.find(folder);
         if (broken == broken_.end()) continue;
-        if (const std::string& path = broken->second; !path.empty()) {
+        if (const std::string& path = broken->second.unreadable; !path.empty()) {
             found.push_back({&problems::folder_unreadable, application,
                              fmt::format("The proxy's user cannot read {}.", path),
                              unreadable_folder_fix(path, site)});
@@ -134,10 +153,24 @@ std::vector<Problem> FolderWatch::problems() const {
         }
         found.push_back(
             {&problems::folder_missing, application,
-             fmt::format("The folder {} does not exist, so visitors receive 404.", folder),
+             fmt::format("The folder {} {}, so visitors receive 404.", folder,
+                         broken->second.is_missing ? "does not exist" : "has lost its files"),
              fmt::format("Restore the folder, or run `scrimplb set {} folder PATH`.", site)});
     }
     return found;
+}
+
+void FolderWatch::handle_states(BrokenFolders states) {
+    std::erase_if(with_index_, [&states](const auto& each) { return !states.contains(each); });
+    std::erase_if(states, [this](const auto& each) {
+        const auto& [folder, state] = each;
+        if (state.has_index) with_index_.insert(folder);
+        return state.unreadable.empty() && !state.is_missing &&
+               (state.has_files || !with_index_.contains(folder));
+    });
+    broken_ = states;
+    std::erase_if(broken_, [this](const auto& each) { return !suspected_.contains(each.first); });
+    suspected_ = std::move(states);
 }
 
 void FolderWatch::check() {
@@ -145,20 +178,18 @@ void FolderWatch::check() {
     for (const auto& [key, site] : sites_) folders.insert(key.second);
     thread_.run(
         [folders = std::move(folders), program = proxy_program_] {
-            BrokenFolders broken;
+            BrokenFolders states;
             for (const std::string& each : folders) {
-                const std::string path = unreadable_part(each + "/index.html", program);
-                if (!path.empty() || is_folder_missing(each)) broken[each] = path;
+                FolderState& state = states[each];
+                state.unreadable = unreadable_part(each + "/index.html", program);
+                state.is_missing = is_folder_missing(each);
+                state.has_index = has_index_file(each);
+                state.has_files = state.has_index || has_visible_files(each);
             }
-            return Result<BrokenFolders>(std::move(broken));
+            return Result<BrokenFolders>(std::move(states));
         },
-        [this](const Result<BrokenFolders>& found) {
-            if (found) {
-                broken_ = *found;
-                std::erase_if(
-                    broken_, [this](const auto& each) { return !suspected_.contains(each.first); });
-                suspected_ = *found;
-            }
+        [this](const Result<BrokenFolders>& states) {
+            if (states) handle_states(*states);
             is_active_ = !sites_.empty();
             if (is_active_) timer_.arm(runtime::now() + folder_check_interval);
         });

@@ -1,5 +1,5 @@
-// Watches the folders that the proxy serves, so that `scrimplb status` reports one that is gone or
-// unreadable.
+// Watches the folders that the proxy serves, so that `scrimplb status` reports one that is gone,
+// unreadable, or emptied by a failed build.
 //
 // The daemon does not run as the proxy's user, and its sandbox hides /home and /tmp. A folder that
 // the daemon cannot inspect is never reported.
@@ -33,8 +33,16 @@ class FolderWatch {
 
     /// The site to name in a command, by the application's name and folder.
     std::map<std::pair<std::string, std::string>, std::string> sites_;
-    /// Maps each broken folder to the path that the proxy cannot read, or to "" if it is missing.
-    using BrokenFolders = std::map<std::string, std::string>;
+    struct FolderState {
+        std::string unreadable{};  ///< The path that the proxy cannot read.
+        bool is_missing = false;
+        bool has_index = false;
+        bool has_files = false;  ///< At its top. Hidden files do not count.
+    };
+    using BrokenFolders = std::map<std::string, FolderState>;
+    void handle_states(BrokenFolders states);
+
+    std::set<std::string> with_index_;  ///< These folders have had an index since the start.
     std::string proxy_program_;
     BrokenFolders suspected_;  ///< The result of the latest check.
     BrokenFolders broken_;  ///< Two checks in a row found these. A deployment may replace a folder.
