@@ -109,12 +109,16 @@ VisitResult SiteVisit::result(VisitResult::Kind kind, int status) const {
     return {kind, status, first_url_, service::serves_front_page(application_)};
 }
 
-service::Check SiteVisit::request() const {
+service::Check SiteVisit::request(const std::string& own_address) const {
     service::Application site = application_;
     if (const auto domain = service::Domain::parse(host_)) site.domains = {*domain};
     service::Check check = service::visitor_request(site, visit_user_agent, ca_file_).value();
     check.path = path_;
     check.headers.push_back({"Accept", "text/html,*/*;q=0.8"});
+    const auto& own_headers = site.options->request_headers;
+    if (!own_address.empty() &&
+        std::ranges::count(own_headers, "x-forwarded-for", &service::Header::name) == 0)
+        check.headers.push_back({"X-Forwarded-For", own_address});
     if (!cookies_.empty()) check.headers.push_back({"Cookie", cookie_header()});
     check.statuses = {{200, 599}};
     check.timeout = std::clamp(site.options->read_timeout.value_or(visit_timeout), visit_timeout,
@@ -134,7 +138,11 @@ std::optional<VisitResult> SiteVisit::handle_outcome(const service::CheckOutcome
 }
 
 std::optional<VisitResult> SiteVisit::follow(const service::CheckOutcome& outcome) {
-    if (!outcome.well) return result(kind_of_failure(outcome), 0);
+    if (!outcome.well) {
+        VisitResult failed = result(kind_of_failure(outcome), 0);
+        failed.is_unconnected = outcome.is_unconnected;
+        return failed;
+    }
     seen_.insert(url() + " " + cookie_header());
     std::string_view head = outcome.head;
     std::string_view status_line = take_line(head);

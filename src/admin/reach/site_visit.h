@@ -33,8 +33,9 @@ struct VisitResult {
     };
     Kind kind = Kind::Unknown;
     int status = 0;
-    std::string url{};          ///< Of the site.
-    bool is_front_page = true;  ///< Otherwise visitors cannot reach the page that was requested.
+    std::string url{};            ///< Of the site.
+    bool is_front_page = true;    ///< Otherwise visitors cannot reach the page that was requested.
+    bool is_unconnected = false;  ///< See service::CheckOutcome.
 };
 
 class SiteVisit {
@@ -44,7 +45,8 @@ class SiteVisit {
                                                         const service::InstanceKey& instance,
                                                         const proxy::RenderOptions& web);
 
-    [[nodiscard]] service::Check request() const;
+    /// `own_address` is sent as the client's address, unless it is empty.
+    [[nodiscard]] service::Check request(const std::string& own_address = "") const;
     [[nodiscard]] VisitResult result(VisitResult::Kind kind, int status) const;
     /// Takes the outcome of request(). Returns nothing if another request follows.
     [[nodiscard]] std::optional<VisitResult> handle_outcome(const service::CheckOutcome& outcome);

@@ -10,6 +10,7 @@
 #include "base/backoff.h"
 #include "problems/site_kinds.h"
 #include "service/health/visitor_request.h"
+#include "service/tunnel/addresses.h"
 
 namespace scrimp::admin {
 namespace {
@@ -103,8 +104,8 @@ Problem status_problem(const std::string& application, const std::string& source
     }
     return {&problems::page_broken, application, cause + " The page worked before.",
             result.status == 400 || result.status == 421
-                ? "Check that the application accepts this domain, for example in Django's "
-                  "ALLOWED_HOSTS."
+                ? "Check that the application accepts this domain and trusts the balancer's "
+                  "address, as in Django's ALLOWED_HOSTS or Home Assistant's trusted_proxies."
                 : "Check the application's log, and what its last update changed."};
 }
 
@@ -317,6 +318,15 @@ Problem VisitWatch::failure_of(Instant now, const service::InstanceKey& instance
             fmt::format("Visitors of {} get an endless redirect from {}.", result.url, source),
             "Check the application's base URL, and that it trusts the X-Forwarded-Proto "
             "header."};
+    } else if (result.is_unconnected) {
+        problem = {
+            &problems::app_timeout, name,
+            fmt::format("Visitors of {} get no response, because the balancer cannot connect "
+                        "to {}.",
+                        result.url, source),
+            fmt::format("In the firewall of {}, allow port {} for the balancers, or the "
+                        "interface {} if it uses the tunnel.",
+                        subject.member_name, instance.second.port, service::tunnel_interface)};
     } else if (result.kind == Timeout && !ignores_get(instance)) {
         problem = {&problems::app_timeout, name,
                    fmt::format("Visitors of {} get no response from {}.", result.url, source),

@@ -144,6 +144,7 @@ class ClusterSession {
     /// See NameConflicts::keep_name().
     void keep_name() { names_.keep_name(); }
     [[nodiscard]] NameStatus name_status() const { return names_.status(); }
+    [[nodiscard]] const Endpoint& own_address() const { return node_.self().profile->endpoint; }
     [[nodiscard]] std::uint32_t incarnation() const { return node_.self().incarnation; }
     [[nodiscard]] bool lonely() const { return isolation_.lonely(); }
     /// Members that are neither dead nor left, including this node.

@@ -109,11 +109,12 @@ void RunningNode::start_visits() {
         balancing_.history->touch();
         balancing_.notifier->touch();
     };
+    const auto own_address = [this] { return session() ? session()->own_address().ip_text() : ""; };
     balancing_.visits = std::make_unique<VisitDriver>(VisitDriver::Parts{
         loop_, config_.load_balancer_config.render, *routes(), peers_.calls,
         balancing_.reach->baseline(), api_.alerts->open_alerts(),
         [this] { balancing_.reach->store_baseline(); }, changed,
-        std::bind_front(&ProxyDriver::handle_early_hints, &balancer()->proxy())});
+        std::bind_front(&ProxyDriver::handle_early_hints, &balancer()->proxy()), own_address});
     VisitDriver* const visits = balancing_.visits.get();
     balancer()->listeners().requests = std::bind_front(&VisitDriver::handle_requests, visits);
     balancing_.reports->set_asked(std::bind_front(&VisitDriver::handle_asked, visits));

@@ -104,7 +104,7 @@ void VisitDriver::request(const admin::DueVisit& due, const admin::SiteVisit& vi
         const std::optional<admin::VisitResult> result = next.handle_outcome(outcome);
         result ? finish(due, *result) : request(due, next);
     };
-    service::Check check = visit.request();
+    service::Check check = visit.request(parts_.own_address());
     check.port = instance.second.port;
     runs_.try_emplace(instance, parts_.loop, check, instance.second, done);
 }

@@ -35,6 +35,7 @@ class VisitDriver {
         std::function<void()> baseline_changed;
         std::function<void()> evidence_changed;
         std::function<void(const Endpoint&)> sent_early_hints;
+        std::function<std::string()> own_address;  ///< Empty while it is unknown.
     };
     explicit VisitDriver(Parts parts);
 

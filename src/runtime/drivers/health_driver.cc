@@ -309,7 +309,12 @@ void CheckRun::Asking::connect(const Endpoint& to) {
 void CheckRun::Asking::start_timeout() {
     patience.expires_after(check.timeout);
     patience.async_wait([self = shared_from_this()](const error_code& error) {
-        if (!error) self->finish(failed_check(reason::timeout));
+        if (error) return;
+        CheckOutcome outcome = failed_check(reason::timeout);
+        error_code unconnected;
+        std::ignore = self->socket.remote_endpoint(unconnected);
+        outcome.is_unconnected = unconnected.failed();
+        self->finish(outcome);
     });
 }
 

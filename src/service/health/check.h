@@ -90,6 +90,7 @@ struct CheckOutcome {
     std::string loopback{};  ///< The address, if Check::accepts_loopback has applied.
     std::string head{};      ///< The status line and the headers, if Check::keeps_head is set.
     bool has_early_hints = false;  ///< Status 103 came first. It is known only without TLS.
+    bool is_unconnected = false;   ///< A timeout came before the connection. Only without TLS.
     /// Returns the HTTP status in `head`, or 0.
     [[nodiscard]] int status() const;
     friend bool operator==(const CheckOutcome&, const CheckOutcome&) = default;

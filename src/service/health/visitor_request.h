@@ -1,8 +1,8 @@
 // Builds the requests with which checks, probes and commands test an application directly.
 //
 // They have the headers that a proxy would send, so an application that forces HTTPS responds as it
-// does to a visitor. X-Forwarded-For is left out: there is no client, and some applications reject
-// that header from any address but the balancer's.
+// does to a visitor. Only a balancer's visits add X-Forwarded-For, because some applications reject
+// that header from any other address.
 //
 // These requests bypass the site's guards, so they must have no effect. They ask only for "/",
 // because a site's own path may be a webhook that runs on any request.
