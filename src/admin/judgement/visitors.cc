@@ -1,6 +1,7 @@
 #include "admin/judgement/visitors.h"
 
 #include <algorithm>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -19,12 +20,21 @@ constexpr double requests_min_of_sample = 300;
 constexpr double all_share = 0.9;
 constexpr double many_share = 0.2;
 
+/// Returns true if the latest successes are very unlikely for a site that still fails at its rate.
+bool has_recovered(const proxy::TrafficFigures& traffic) {
+    constexpr double chance_max = 0.001;
+    const std::uint64_t successes =
+        traffic.successes_since_error / (traffic.is_sample ? proxy::sample_scale : 1);
+    return successes >= errors_min &&
+           std::pow(1 - traffic.error_share, static_cast<double>(successes)) < chance_max;
+}
+
 /// The share of requests that failed in the last minute; 0 with few errors or without figures.
 double failing_share(const std::optional<proxy::TrafficFigures>& traffic) {
     if (!traffic) return 0;
     const double requests = traffic->per_second * 60;
     const double errors = requests * traffic->error_share;
-    if (traffic->errors < errors_min || errors < errors_min) return 0;
+    if (traffic->errors < errors_min || errors < errors_min || has_recovered(*traffic)) return 0;
     return traffic->is_sample ? errors / std::max(requests, requests_min_of_sample)
                               : traffic->error_share;
 }

@@ -84,7 +84,7 @@ void ProxyTraffic::handle_table(const service::RoutingTable& table) {
     if (!counts_) return;
     proxy::Routes routes = proxy::routes_of(table);
     for (const service::Route& offline : table.offline) routes.push_back(&offline);
-    counts_->set_routes(routes, source_->names(routes));
+    counts_->set_routes(routes, source_->names(routes), table.closed);
 }
 
 void ProxyTraffic::close() {

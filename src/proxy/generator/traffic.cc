@@ -101,6 +101,11 @@ class CacheTally {
 constexpr std::int64_t steps_in_minute = std::chrono::seconds{60} / traffic_step;
 constexpr std::int64_t steps_in_half = steps_in_minute / 2;
 
+/// No proxy gives a route such a name.
+std::string unrouted_name(std::string_view host) {
+    return std::string(" ").append(host);
+}
+
 std::int64_t step_at(Instant now) {
     return now.time_since_epoch() / traffic_step;
 }
@@ -134,7 +139,7 @@ struct TrafficMeter::Counts {
     std::uint64_t blocked = 0;
     CacheTally cache{};
     std::optional<Instant> latest_copy{};
-    bool ended_well = false;
+    std::uint64_t successes_since_error = 0;
     std::int64_t step = 0;                           ///< The latest one with a request.
     std::array<TrafficStep, traffic_steps> steps{};  ///< Each at its number modulo their count.
     std::int64_t half = 0;                           ///< The number of the half minute of `now`.
@@ -177,7 +182,8 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     counts.advance(step_at(now));
     counts.requests += served.requests;
     counts.errors += served.errors;
-    counts.ended_well = served.errors == 0;
+    counts.successes_since_error =
+        served.errors == 0 ? counts.successes_since_error + served.requests : 0;
     TrafficStep& step = counts.steps[Counts::place_of(counts.step)];
     step.requests += static_cast<std::uint32_t>(served.requests);
     step.errors += static_cast<std::uint32_t>(served.errors);
@@ -189,6 +195,16 @@ void TrafficMeter::add(Instant now, const ServedRequests& served) {
     counts.now.sum += sum;
     counts.now.has_means = counts.now.has_means || served.is_mean;
     counts.now.classes[class_of(*served.latency)] += static_cast<std::uint32_t>(served.requests);
+}
+
+void TrafficMeter::add_unrouted(std::uint64_t requests) {
+    if (!counts_) counts_ = std::make_shared<Counts>();
+    counts_->requests += requests;
+    counts_->errors += requests;
+}
+
+void TrafficMeter::forget_recent() {
+    if (counts_) counts_->steps = {};
 }
 
 void TrafficMeter::handle_emptied_cache() {
@@ -204,7 +220,8 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     const Counts& counts = *counts_;
     figures.requests = counts.requests;
     figures.errors = counts.errors;
-    figures.ended_well = counts.ended_well;
+    figures.successes_since_error = counts.successes_since_error;
+    figures.ended_well = counts.successes_since_error > 0;
     figures.latencies = counts.latencies;
     figures.client_errors = counts.client_errors;
     figures.bytes = counts.bytes;
@@ -241,7 +258,8 @@ TrafficFigures TrafficMeter::figures(Instant now, Instant began, bool with_steps
     return figures;
 }
 
-void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::string>& names) {
+void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::string>& names,
+                               std::span<const service::Application> closed) {
     const std::vector<Site> sites_before = std::exchange(sites_, {});
     const std::vector<Backend> backends_before = std::exchange(backends_, {});
     // Each path of an application has its own route, but they share a site.
@@ -250,14 +268,24 @@ void TrafficCounts::set_routes(const Routes& routes, const std::vector<std::stri
         const service::Application& application = routes[i]->application;
         routes_by_site[{application.name.text(), application.listen_port}].push_back(i);
     }
+    std::multimap<NameOnPort, const service::Application*> closed_by_site;
+    for (const service::Application& each : closed) {
+        closed_by_site.emplace(NameOnPort(each.name.text(), each.listen_port), &each);
+        routes_by_site[{each.name.text(), each.listen_port}];
+    }
     sites_.reserve(routes_by_site.size());
     names_.clear();
     names_.reserve(routes.size());
     for (const auto& [key, own_routes] : routes_by_site) {
         const auto site = static_cast<std::uint32_t>(sites_.size());
         const Site* const known = find_sorted(sites_before, key, &Site::key);
-        sites_.push_back({routes[own_routes.front()]->application.name, key.second,
+        sites_.push_back({service::Name::parse(key.first).value(), key.second,
                           known == nullptr ? TrafficMeter() : known->all});
+        if (own_routes.empty()) sites_.back().all.forget_recent();
+        for (auto [each, end] = closed_by_site.equal_range(key); each != end; ++each) {
+            for (const service::Domain& domain : each->second->domains)
+                names_.push_back({unrouted_name(domain.text()), site});
+        }
         std::vector<Endpoint> endpoints;
         for (const std::size_t i : own_routes) {
             names_.push_back({names[i], site});
@@ -284,6 +312,13 @@ void TrafficCounts::add(Instant now, std::string_view name, const ServedRequests
     if (found == nullptr) return;
     sites_[found->site].all.add(now, served);
     add_recent(now, sites_[found->site].application, served.requests);
+}
+
+void TrafficCounts::add_unrouted(std::string_view host, std::uint64_t requests) {
+    const std::string name = unrouted_name(host);
+    if (const ProxyName* const found =
+            find_sorted(names_, std::string_view(name), &ProxyName::text))
+        sites_[found->site].all.add_unrouted(requests);
 }
 
 void TrafficCounts::add_recent(Instant now, const service::Name& application,

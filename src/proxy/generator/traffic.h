@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -97,6 +98,7 @@ struct TrafficFigures {
     /// The most frequent reason if the cache serves or stores next to nothing, otherwise Unknown.
     CacheOutcome uncached_reason = CacheOutcome::Unknown;
     std::optional<std::chrono::seconds> since_copy{};  ///< The time since a copy was served.
+    std::uint64_t successes_since_error = 0;
     friend bool operator==(const TrafficFigures&, const TrafficFigures&) = default;
 };
 
@@ -104,6 +106,10 @@ struct TrafficFigures {
 class TrafficMeter {
   public:
     void add(Instant now, const ServedRequests& served);
+    /// Adds errors to the totals only, so that they are not blamed on a backend that returns.
+    void add_unrouted(std::uint64_t requests);
+    /// Forgets everything but the totals.
+    void forget_recent();
     /// Forgets what the cache has done so far.
     void handle_emptied_cache();
     /// `began`: when counting began. Without `with_steps`, the history is left out.
@@ -119,8 +125,12 @@ class TrafficCounts {
     explicit TrafficCounts(Instant now) : began_(now) {}
 
     /// `names`: what the proxy calls each route. Figures of routes and backends that are no longer
-    /// there are dropped.
-    void set_routes(const Routes& routes, const std::vector<std::string>& names);
+    /// there are dropped. The sites of `closed` keep their totals.
+    void set_routes(const Routes& routes, const std::vector<std::string>& names,
+                    std::span<const service::Application> closed = {});
+
+    /// Counts 503 responses for the closed site of a host. Ignored if there is none.
+    void add_unrouted(std::string_view host, std::uint64_t requests);
 
     /// Counts for an application. Ignored if no route has the name.
     void add(Instant now, std::string_view name, const ServedRequests& served);

@@ -106,7 +106,7 @@ std::string nginx_access_log_in(std::string_view text) {
 namespace {
 
 constexpr std::string_view log_format =
-    "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site|$status{}|"
+    "log_format scrimp_traffic '$scrimp_told $request_method{}|$scrimp_site $host|$status{}|"
     "$upstream_addr|$upstream_status|$upstream_header_time|$bytes_sent{}$scrimp_own';";
 
 std::string log_line(const RenderOptions& options) {

@@ -85,9 +85,11 @@ class NginxTrafficReader final : public TrafficReader {
         if (scale == 0) return;
         const std::string_view method = take_value(request, " ");
         if (scale > 1) traffic.note_sample(now);
-        std::string_view site = take_value(text, "|");
+        std::string_view host = take_value(text, "|");
+        std::string_view site = take_value(host, " ");
         take_scheme(site);
         const std::string_view status = take_value(text, "|");
+        if (site.empty() && status == "503") return traffic.add_unrouted(host, scale);
         if (status.ends_with(nginx_blocked_mark))
             return traffic.add(now, site, {.requests = 0, .blocked = scale});
         std::string_view endpoints = take_value(text, "|");
