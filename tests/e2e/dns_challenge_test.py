@@ -127,7 +127,7 @@ class Long(Story):
         self.wait_for("the shop", lambda: self.visit_trusting(balancer, f"any.apps.{ZONE}"))
         self.assertEqual(self.ordered(), [WILDCARD, name])
         self.wait_for_values(0)
-        self.wait_for("1, the first to expire", lambda: self.status_of(balancer))
+        self.wait_for("1; the first to expire", lambda: self.status_of(balancer))
         self.assertIn("the shop", self.visit_trusting(balancer, name))
 
     def test_a_killed_balancer_removes_its_value_and_finishes_its_order(self) -> None:

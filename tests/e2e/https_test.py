@@ -172,7 +172,7 @@ class Long(Story):
         balancer.file("/etc/scrimplb/applications.d/many.json").write_text(json.dumps(
             [{"domains": [domain], "application-port": 8080} for domain in domains]))
         began = time.monotonic()
-        self.wait_for("100, the first to expire", lambda: self.status_of(balancer), 300)
+        self.wait_for("100; the first to expire", lambda: self.status_of(balancer), 300)
         seconds = time.monotonic() - began
         for domain in domains:
             self.wait_for("the shop", lambda: self.visit_trusting(balancer, domain))

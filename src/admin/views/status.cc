@@ -4,6 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/cluster_problems.h"
 #include "admin/judgement/typed_domain.h"
 #include "admin/judgement/words.h"
@@ -150,7 +152,7 @@ void add_line(std::string& text, std::string_view word, const std::string& what)
     text += status_line(word, what);
 }
 
-/// Adds the first that wait, the number of the others, and those that expire first.
+/// Adds the first that wait, the number of the others, and the one that expires first.
 void add_certificates(std::string& text, const StatusView& view) {
     std::size_t told = 0;
     for (const WaitingCertificate& each : view.waiting_certificates) {
@@ -161,20 +163,15 @@ void add_certificates(std::string& text, const StatusView& view) {
         if (++told == named_max) break;
     }
     if (view.certificates.empty()) return;
-    std::vector<const CertificateRow*> rows;
-    for (const CertificateRow& row : view.certificates) rows.push_back(&row);
-    std::ranges::sort(rows, {}, [](const CertificateRow* row) {
-        return std::pair(row->not_after, std::string_view(row->name));
-    });
-    add_line(text, "certificates", std::to_string(rows.size()) + ", the first to expire:");
-    for (std::size_t i = 0; i < rows.size() && i < named_max; ++i) {
-        const std::int64_t days = days_between(view.now, rows[i]->not_after);
-        add_line(
-            text, "",
-            (rows[i]->name.empty() ? "tls-chain-location" : rows[i]->name) + ": " +
-                (days < 0 ? "expired" : counted(static_cast<std::size_t>(days), "day") + " left") +
-                ", for " + shortened_list(typed_domains(rows[i]->domains), named_max));
-    }
+    const CertificateRow& first = *std::ranges::min_element(
+        view.certificates, {},
+        [](const auto& row) { return std::pair(row.not_after, std::string_view(row.name)); });
+    const std::int64_t days = days_between(view.now, first.not_after);
+    add_line(text, "certificates",
+             fmt::format(
+                 "{}; the first to expire is {}: {}", view.certificates.size(),
+                 first.name.empty() ? "tls-chain-location" : first.name,
+                 days < 0 ? "expired" : counted(static_cast<std::size_t>(days), "day") + " left"));
 }
 
 void add_entrance(std::string& text, const std::vector<EntranceRow>& rows) {
@@ -182,19 +179,6 @@ void add_entrance(std::string& text, const std::vector<EntranceRow>& rows) {
     for (const EntranceRow& row : rows) {
         add_line(text, std::exchange(word, ""), row.name + ": " + addresses_words(row));
     }
-}
-
-/// What the proxy serves, and whether a change is on its way.
-std::string rollout_line(const RolloutStatus& rollout) {
-    std::string line = "has confirmed no configuration yet";
-    if (!rollout.generation.empty()) {
-        line = (rollout.unheard ? "last served configuration " : "serves configuration ") +
-               rollout.generation;
-    }
-    if (rollout.phase != proxy::Phase::Idle) line += "; a change is on its way";
-    line += "; " + counted(rollout.reloads, "reload") + " so far";
-    if (rollout.old_workers == 0) return line;
-    return line + ", " + counted(rollout.old_workers, "old worker") + " still busy";
 }
 
 /// Adds applications whose places answer 503, with the reason.
@@ -210,13 +194,7 @@ void add_closed(std::string& text, const std::vector<ClosedRow>& closed, std::in
 }
 
 void add_traffic(std::string& text, const StatusView& view) {
-    if (!view.traffic) {
-        add_line(text, "applications", std::to_string(view.applications) + " announced");
-        return;
-    }
-    add_line(text, "instances",
-             std::to_string(view.traffic->serving) + " of " +
-                 std::to_string(view.traffic->upstreams) + " serve requests");
+    if (!view.traffic) return;
     add_closed(text, view.traffic->closed, view.now);
     for (const WithheldRow& row : view.withheld) {
         if (!is_planned_state(row.state)) continue;  // A failure is shown with its site.
@@ -347,24 +325,26 @@ std::string status_text(const StatusView& view) {
     std::string text = headline_of(view.judged) + "\n\n";
     text += problems_and_sites_text(view.judged, view.now);
     text += '\n';
-    add_line(text, "node",
-             view.node_name + ", " + std::string(service::name_of(view.role)) + " at " +
-                 (view.address.empty() ? "no address yet" : view.address));
+    add_line(
+        text, "node",
+        fmt::format("{}, {} at {}; scrimplb {}, up {}", view.node_name, service::name_of(view.role),
+                    view.address.empty() ? "no address yet" : view.address, view.version,
+                    age_text(view.now, view.started)));
     add_line(text, "state", view.judged.is_degraded() ? "degraded" : "well");
-    add_line(text, "program",
-             "scrimplb " + view.version + ", up " + age_text(view.now, view.started));
     add_line(
         text, "members",
         std::to_string(view.alive) + " alive" +
             (view.suspect == 0 ? "" : ", " + std::to_string(view.suspect) + " of them suspected"));
     add_traffic(text, view);
-    if (view.rollout) add_line(text, "proxy", rollout_line(*view.rollout));
-    if (view.rollout && !view.rollout->waits_for.empty())
-        add_line(text, "", view.rollout->waits_for);
+    if (view.rollout &&
+        (view.rollout->phase != proxy::Phase::Idle || !view.rollout->waits_for.empty())) {
+        const std::string& reason = view.rollout->waits_for;
+        add_line(text, "proxy", reason.empty() ? "a change is on its way" : reason);
+    }
     add_entrance(text, view.entrance);
     if (view.tunnel) add_tunnel(text, *view.tunnel, view.judged);
     add_certificates(text, view);
-    if (!view.published.empty()) add_line(text, "seeds", view.published);
+    if (!view.published.empty() && !view.is_published) add_line(text, "seeds", view.published);
     if (!view.gossip.empty()) add_line(text, "gossip", view.gossip);
     add_lately(text, view);
     return text;

@@ -57,7 +57,6 @@ TEST(TrafficView, is_in_every_view_of_a_site) {
     status.judged = judge_rows({.now = routes.now, .routes = &routes, .rollout = &rollout});
     const std::string text = status_text(status);
     EXPECT_NE(text.find("; 12 requests/s, 1.2% errors"), std::string::npos) << text;
-    EXPECT_NE(text.find("0 of 1 serve requests"), std::string::npos) << text;
 
     const ApplicationsView view = routed_applications(routes, {}, status.judged);
     EXPECT_NE(applications_text(view).find("0 of 1"), std::string::npos);

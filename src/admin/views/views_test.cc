@@ -187,12 +187,9 @@ TEST(Status, begins_with_the_sites) {
                   "\n"
                   "up            münchen.example\n"
                   "\n"
-                  "node          lb1, load-balancer at 10.0.0.1:9999\n"
+                  "node          lb1, load-balancer at 10.0.0.1:9999; scrimplb 1.2.3, up 2 h\n"
                   "state         degraded\n"
-                  "program       scrimplb 1.2.3, up 2 h\n"
-                  "members       3 alive\n"
-                  "instances     4 of 5 serve requests\n"
-                  "proxy         serves configuration abc; 7 reloads so far\n");
+                  "members       3 alive\n");
     const Json json = parsed(status_json(view));
     EXPECT_EQ(json["degraded"], true);
     EXPECT_EQ(json["warnings"].size(), 2U);
@@ -209,7 +206,8 @@ TEST(Status, begins_with_the_sites) {
 
 TEST(Status, shows_the_first_of_many_sites) {
     StatusView view = a_balancer();
-    for (int i = 0; i < 30; ++i) view.judged.sites.push_back({.name = std::to_string(i)});
+    for (int i = 0; i < 30; ++i)
+        view.judged.sites.push_back({.application = std::to_string(i), .name = std::to_string(i)});
     Site& last = view.judged.sites[29];
     last.set(SiteState::Down, {&problems::app_errors, "29", "It fails."});
     view.judged.problems = {{last.problem, ProblemSeverity::Error, std::nullopt, {last}}};
@@ -247,7 +245,7 @@ TEST(Status, of_a_balancer_tells_whom_its_operator_keeps_out) {
     EXPECT_EQ(withheld[1]["application"], "shop");
 }
 
-TEST(Status, shows_the_certificates_that_end_first) {
+TEST(Status, shows_the_certificate_that_ends_first) {
     StatusView view = a_balancer();
     constexpr std::int64_t day = 86400;
     for (int i = 0; i < 7; ++i) {
@@ -259,10 +257,9 @@ TEST(Status, shows_the_certificates_that_end_first) {
     view.certificates.push_back(
         {.name = "", .domains = {"b.example"}, .fingerprint = "f", .not_after = now - 1});
     const std::string text = status_text(view);
-    EXPECT_NE(text.find("8, the first to expire:"), std::string::npos);
-    EXPECT_NE(text.find("tls-chain-location: expired, for b.example"), std::string::npos);
-    EXPECT_NE(text.find("c6: 54 days left, for a.example"), std::string::npos);
-    EXPECT_EQ(text.find("c0"), std::string::npos);
+    EXPECT_NE(text.find("8; the first to expire is tls-chain-location: expired"),
+              std::string::npos);
+    EXPECT_EQ(text.find("c6"), std::string::npos);
     const Json rows = parsed(status_json(view))["certificates"];
     EXPECT_EQ(rows.size(), 8u);
     EXPECT_EQ(rows[0]["days_left"], 60);
@@ -275,8 +272,7 @@ TEST(Status, tells_what_a_change_waits_for_beside_the_rollout) {
     view.certificates.push_back(
         {.name = "c", .domains = {"a.example"}, .fingerprint = "f", .not_after = now + 86400});
     const std::string text = status_text(view);
-    EXPECT_NE(text.find("7 reloads so far\n              5 old workers\n"), std::string::npos)
-        << text;
+    EXPECT_NE(text.find("proxy         5 old workers\n"), std::string::npos) << text;
 }
 
 TEST(Routes, say_when_the_first_certificate_ends) {
