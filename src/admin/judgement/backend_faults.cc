@@ -4,9 +4,14 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/site_problems.h"
 #include "base/sorted.h"
+#include "problems/site_kinds.h"
+#include "service/health/visitor_request.h"
+#include "service/table/login_services.h"
 
 namespace scrimp::admin {
 
@@ -43,6 +48,54 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
         }
     }
     return {rows.begin(), rows.end()};
+}
+
+std::vector<FaultRow> withheld_applications(const std::vector<service::UpstreamStatus>& statuses,
+                                            const service::MaintenanceList& maintenance,
+                                            const std::string& balancer) {
+    std::map<std::string, bool> is_login_down;
+    for (const service::UpstreamStatus& each : statuses) {
+        if (const auto& login = each.shown().options->forward_auth)
+            is_login_down.emplace(login->application, true);
+    }
+    std::map<std::string, const service::UpstreamStatus*> failed_logins;
+    for (const service::UpstreamStatus& each : statuses) {
+        if (is_login_down.empty()) break;
+        const auto login = is_login_down.find(each.application->name.folded());
+        if (login == is_login_down.end()) continue;
+        login->second = login->second && is_failing_state(each.condition.state);
+        failed_logins[login->first] = login->second ? &each : nullptr;
+    }
+    std::vector<FaultRow> rows;
+    for (const service::UpstreamStatus& each : statuses) {
+        const std::string& name = each.application->name.text();
+        const service::Options& options = *each.shown().options;
+        if (maintenance.find(each.member_name, name) != nullptr) {
+            rows.push_back(
+                {.node = each.member_name,
+                 .application = name,
+                 .problem = {&problems::maintenance, name,
+                             fmt::format("{} has taken {} out of service.", balancer, name),
+                             fmt::format("Run `scrimplb status` on {} to see why.", balancer)}});
+        } else if (options.forward_auth && service::serves_front_page(each.shown()) &&
+                   !service::has_requests_without_login(options)) {
+            const service::UpstreamStatus* const login =
+                failed_logins[options.forward_auth->application];
+            if (login == nullptr) continue;
+            Problem problem = upstream_problem(login->application->name.text(),
+                                               {.member_name = login->member_name,
+                                                .endpoint = login->endpoint.text(),
+                                                .state = login->condition.state,
+                                                .reason = login->condition.reason,
+                                                .is_outlier = login->is_outlier});
+            problem.cause = join_sentences("Its authentication service is down.", problem.cause);
+            rows.push_back({.node = each.member_name, .application = name, .problem = problem});
+        }
+    }
+    std::ranges::sort(rows);
+    const auto key = [](const FaultRow& row) { return std::tie(row.node, row.application); };
+    rows.erase(std::ranges::unique(rows, {}, key).begin(), rows.end());
+    return rows;
 }
 
 void add_evidence(const std::vector<service::UpstreamStatus>& statuses,

@@ -260,6 +260,7 @@ struct OwnApplication {
     std::string device{};  ///< Its `application-host`, unless that is a loopback address.
     bool is_standby = false;
     std::vector<std::string> paths{};  ///< Empty if it serves its domains as a whole.
+    bool is_plain = false;             ///< It has the option `plain-http`.
 };
 
 }  // namespace scrimp::admin

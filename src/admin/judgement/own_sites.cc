@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "problems/cluster_kinds.h"
+#include "problems/site_kinds.h"
 
 namespace scrimp::admin {
 namespace {
@@ -30,7 +31,8 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
                          .protocol = own.protocol,
                          .domains = own.domains,
                          .paths = own.paths,
-                         .guards = own.guards});
+                         .guards = own.guards,
+                         .is_plain = own.is_plain});
     site.since = own.since;
     site.backends = 1;
     site.serving = 1;
@@ -42,6 +44,10 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
     for (const FaultRow& each : situation.own_faults) {
         if (each.application != own.name || each.application_port != own.application_port) continue;
         faults.emplace(each.node, &each);
+    }
+    std::vector<const FaultRow*> withheld;
+    for (const FaultRow& each : situation.own_withheld) {
+        if (each.application == own.name) withheld.push_back(&each);
     }
     const std::vector<service::Refusal>& refusals = situation.own_refusals;
     const auto refusal = std::ranges::find_if(refusals, [&own](const service::Refusal& each) {
@@ -70,6 +76,9 @@ Site judge_own(const OwnApplication& own, const Situation& situation, const Prob
                  reported_problem(*faults.begin()->second, target, situation.tunnel));
     } else if (is_still_served) {
         site.set_served_anyway(health_problem(target, own.state, own.reason), own.since);
+    } else if (!withheld.empty() && withheld.size() >= situation.balancers) {
+        site.set(Down, withheld.front()->problem);
+        site.is_planned = site.problem.is(problems::maintenance);
     } else if (refusal != refusals.end()) {
         site.set(Degraded, own_refusal_problem(*refusal));
     } else if (!own.hindrance.empty()) {

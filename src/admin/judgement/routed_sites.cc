@@ -264,6 +264,7 @@ std::vector<Site> judge_routed_sites(const Situation& situation) {
     judge_login_services(routes.routes, sites);
     judge_elsewhere(situation, sites);
     mark_rivals(routes, sites);
+    keep_traffic_once(sites);
     return sites;
 }
 

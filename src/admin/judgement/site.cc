@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <set>
 #include <tuple>
 #include <utility>
+
+#include <fmt/format.h>
 
 #include "admin/judgement/typed_domain.h"
 #include "service/table/places.h"
@@ -25,7 +29,36 @@ std::string name_of_site(const RouteRow& route) {
     return places == 1 ? name : name + " and " + std::to_string(places - 1) + " more";
 }
 
+std::string url_of_site(const RouteRow& route) {
+    const auto domain = std::ranges::find_if(
+        route.domains, [](const std::string& each) { return !each.starts_with('*'); });
+    if (domain == route.domains.end() || route.protocol == "tcp" || route.protocol == "udp")
+        return "";
+    const bool is_plain = route.is_plain || route.listen_port == 80;
+    const bool is_implied = route.listen_port == (is_plain ? 80 : 443);
+    return fmt::format("http{}://{}{}{}", is_plain ? "" : "s", *domain,
+                       is_implied ? "" : fmt::format(":{}", route.listen_port),
+                       route.paths.empty() ? "/" : route.paths.front());
+}
+
+/// Equal for the paths of one application.
+auto application_key(const Site& site) {
+    return std::tie(site.application, site.listen_port, site.domains);
+}
+using ApplicationKey = decltype(application_key(Site()));
+
 }  // namespace
+
+void keep_traffic_once(std::vector<Site>& sites) {
+    std::map<ApplicationKey, Site*> shortest;
+    for (Site& site : sites) {
+        if (!site.traffic || site.is_rival) continue;
+        const auto [kept, is_first] = shortest.try_emplace(application_key(site), &site);
+        if (is_first) continue;
+        const bool is_shorter = site.place.size() < kept->second->place.size();
+        (is_shorter ? std::exchange(kept->second, &site) : &site)->traffic.reset();
+    }
+}
 
 void Site::set(SiteState new_state, Problem cause, std::optional<std::int64_t> began) {
     state = new_state;
@@ -63,6 +96,7 @@ Site site_of(const RouteRow& route) {
             .domains = route.domains,
             .name = name_of_site(route),
             .place = places_of(route).front(),
+            .url = url_of_site(route),
             .backends = route.upstreams.size(),
             .traffic = route.traffic,
             .guards = route.guards,
@@ -85,8 +119,10 @@ std::string_view word_of(const Site& site) {
 
 SiteCounts counts_of(const std::vector<Site>& sites) {
     SiteCounts counts;
-    for (const Site& site : sites) {
-        if (site.is_rival) continue;
+    std::set<ApplicationKey> counted;
+    for (const Site* const each : by_urgency(sites)) {
+        const Site& site = *each;
+        if (!counted.insert(application_key(site)).second) continue;
         if (site.state == SiteState::Up) {
             ++counts.up;
         } else if (site.is_planned) {

@@ -36,6 +36,7 @@ struct Site {
     std::vector<std::string> domains{};  ///< As announced: in punycode.
     std::string name{};   ///< "münchen.example/shop"; without a domain "queue on port 5672".
     std::string place{};  ///< The first of them, for programs: "shop.example:443/admin".
+    std::string url{};    ///< What a browser opens. Empty for TCP, UDP and wildcards.
     /// Another application or target has its places, and stands for the site in lists and counts.
     bool is_rival = false;
     SiteState state = SiteState::Up;
@@ -74,11 +75,15 @@ struct Site {
 /// Returns "shop.example:443/admin" for each place. TCP and UDP sites occupy their whole port.
 [[nodiscard]] std::vector<std::string> places_of(const RouteRow& route);
 
+/// The paths of an application share their traffic figures. This keeps them only for the shortest.
+void keep_traffic_once(std::vector<Site>& sites);
+
 /// Whether nothing is wrong with it: it is up, or down as planned.
 [[nodiscard]] bool is_well(const Site& site);
 /// "up", "degraded", "down", or "maintenance" if it is down as planned.
 [[nodiscard]] std::string_view word_of(const Site& site);
 
+/// The paths of one application on its domains count as one site, with the worst of their states.
 struct SiteCounts {
     std::size_t up = 0;
     std::size_t degraded = 0;

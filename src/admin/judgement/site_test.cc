@@ -2,44 +2,55 @@
 
 #include <gtest/gtest.h>
 
-#include "admin/judgement/judgement.h"
-#include "admin/judgement/planned_rows_test.h"
+#include "admin/judgement/visitors.h"
+#include "problems/site_kinds.h"
 
 namespace scrimp::admin {
 namespace {
 
-using Names = std::vector<std::string>;
-
-/// Returns the names of sites that have the domain a.example, and these protocols and ports.
-Names names_on(const std::vector<std::pair<std::string, std::uint16_t>>& ports,
-               const std::vector<std::string>& paths = {}) {
-    RoutesView routes;
-    routes.routes.reserve(ports.size());
-    for (const auto& [protocol, port] : ports) {
-        routes.routes.push_back({.application = "a",
-                                 .listen_port = port,
-                                 .protocol = protocol,
-                                 .domains = {"a.example"},
-                                 .paths = paths});
-    }
-    const Judgement judgement = judge_rows({.routes = &routes});
-    Names names;
-    names.reserve(ports.size());
-    for (const Site& site : judgement.sites) names.push_back(site.name);
-    return names;
+RouteRow shop_route(std::vector<std::string> paths, std::uint16_t port = 443) {
+    return {.application = "shop",
+            .listen_port = port,
+            .protocol = "http",
+            .domains = {"*.shop.example", "shop.example"},
+            .paths = std::move(paths),
+            .traffic = proxy::TrafficFigures{.requests = 7}};
 }
 
-TEST(SiteName, of_a_tcp_or_udp_site_has_its_protocol_and_port) {
-    EXPECT_EQ(
-        names_on({{"http", 443}, {"udp", 53}, {"udp", 54}, {"tcp", 53}}),
-        (Names{"a.example", "udp://a.example:53", "udp://a.example:54", "tcp://a.example:53"}));
+TEST(SiteUrl, has_the_scheme_the_port_and_the_path) {
+    EXPECT_EQ(site_of(shop_route({})).url, "https://shop.example/");
+    EXPECT_EQ(site_of(shop_route({"/api"}, 8443)).url, "https://shop.example:8443/api");
+    EXPECT_EQ(site_of(shop_route({}, 80)).url, "http://shop.example/");
+    RouteRow route = shop_route({}, 8080);
+    route.is_plain = true;
+    EXPECT_EQ(site_of(route).url, "http://shop.example:8080/");
+    route.protocol = "tcp";
+    EXPECT_EQ(site_of(route).url, "");
 }
 
-TEST(SiteName, of_a_web_site_has_its_port_only_if_the_name_would_be_ambiguous) {
-    EXPECT_EQ(names_on({{"http", 8443}}), Names{"a.example"});
-    EXPECT_EQ(names_on({{"http", 443}, {"http", 8443}}), (Names{"a.example", "a.example:8443"}));
-    EXPECT_EQ(names_on({{"http", 80}, {"http", 443}}, {"/api"}),
-              (Names{"a.example:80/api", "a.example/api"}));
+TEST(SitePaths, count_as_one_site_with_the_worst_state_and_have_their_traffic_once) {
+    std::vector sites{site_of(shop_route({"/admin"})), site_of(shop_route({})),
+                      site_of(shop_route({"/api"})), site_of(shop_route({}, 8443))};
+    EXPECT_EQ(counts_of(sites).up, 2U);
+    sites[2].set(SiteState::Down, {&problems::app_errors, "shop", "It fails."});
+    EXPECT_EQ(counts_of(sites).up, 1U);
+    EXPECT_EQ(counts_of(sites).down, 1U);
+    keep_traffic_once(sites);
+    for (std::size_t i = 0; i < sites.size(); ++i)
+        EXPECT_EQ(sites[i].traffic.has_value(), i % 2 == 1) << i;
+}
+
+TEST(SiteErrors, end_when_the_latest_successes_cannot_be_luck) {
+    const auto after = [](double share, std::uint64_t successes) {
+        return fails_often(proxy::TrafficFigures{.errors = 100,
+                                                 .per_second = 10,
+                                                 .error_share = share,
+                                                 .successes_since_error = successes});
+    };
+    EXPECT_TRUE(after(0.95, 4));
+    EXPECT_FALSE(after(0.95, 5));
+    EXPECT_TRUE(after(0.25, 20));
+    EXPECT_FALSE(after(0.25, 25));
 }
 
 }  // namespace

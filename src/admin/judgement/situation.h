@@ -44,6 +44,7 @@ struct Situation {
     std::vector<service::OpenLogin> open_logins{};
     /// On a backend: what other balancers report in service::BackendReport::still_served.
     std::set<std::string> still_served{};
+    std::vector<FaultRow> own_withheld{};  ///< Likewise, from service::BackendReport::withheld.
     std::vector<Barrier> barriers{};
 };
 

@@ -277,6 +277,7 @@ std::string applications_text(const ApplicationsView& view) {
 void write_site(JsonWriter& json, const Site& site) {
     json.raw_field("name", json_string(site.name));
     json.field("place", site.place);
+    if (!site.url.empty()) json.field("url", site.url);
     json.field("state", name_of(site.state));
     json.field("planned", site.is_planned);
     if (site.has_certificate_gap) json.field("browsers_fail", true);

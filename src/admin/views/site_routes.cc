@@ -29,6 +29,26 @@ bool RunningProxy::routes(const service::UpstreamStatus& status) const {
     });
 }
 
+void show_pinned(const service::RecordedTargets& targets, const service::Name& application,
+                 std::vector<UpstreamRow>& rows) {
+    const std::string name = application.folded();
+    auto target = targets.lower_bound({name, ""});
+    if (target == targets.end() || target->first != name) return;
+    for (UpstreamRow& row : rows) {
+        if (std::exchange(row.in_rotation, false)) row.note = "not in the pinned configuration";
+    }
+    for (; target != targets.end() && target->first == name; ++target) {
+        if (target->second.empty()) continue;
+        auto row = std::ranges::find(rows, target->second, &UpstreamRow::endpoint);
+        if (row == rows.end()) {
+            row = rows.insert(
+                row, {.endpoint = target->second, .state = service::Availability::Initial});
+        }
+        row->in_rotation = true;
+        row->note = "in the pinned configuration";
+    }
+}
+
 SiteRoutes site_routes(const SiteQuestion& question, const std::string& member,
                        std::span<const service::UpstreamStatus> statuses,
                        std::span<const service::SiteRecord> vacant, const RunningProxy& running) {

@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "admin/judgement/facts.h"
 #include "admin/views/site_report.h"
 #include "service/sites/site_records.h"
+#include "service/table/guard_record.h"
 #include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
@@ -20,6 +22,10 @@ struct RunningProxy {
     /// Returns true if the proxy sends the requests of the upstream's route to that upstream.
     [[nodiscard]] bool routes(const service::UpstreamStatus& status) const;
 };
+
+/// Makes the rows show which upstreams of an application receive requests in a pinned generation.
+void show_pinned(const service::RecordedTargets& targets, const service::Name& application,
+                 std::vector<UpstreamRow>& rows);
 
 /// What a balancer has on the domain and port of a question.
 struct SiteRoutes {

@@ -72,7 +72,8 @@ RouteRow route_row(const service::Application& application) {
     row.listen_port = application.listen_port;
     row.protocol = service::name_of(application.protocol);
     for (const service::Domain& domain : application.domains) row.domains.push_back(domain.text());
-    if (application.options) row.paths = application.options->paths;
+    row.paths = application.options->paths;
+    row.is_plain = application.options->plain_http == true;
     return row;
 }
 

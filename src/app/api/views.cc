@@ -23,6 +23,7 @@
 #include "runtime/host/own_container.h"
 #include "runtime/loop/timer.h"
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/application/option_rows.h"
 #include "service/application/options_json.h"
 #include "service/sites/changed_applications.h"
@@ -198,7 +199,8 @@ admin::OwnApplication own_row(const service::Application& application,
                               .guards = admin::guard_names(application),
                               .device = admin::device_of(application),
                               .is_standby = service::is_standby(application),
-                              .paths = application.options->paths};
+                              .paths = application.options->paths,
+                              .is_plain = application.options->plain_http == true};
     for (const service::Domain& domain : application.domains) {
         row.domains.push_back(domain.text());
     }
@@ -336,6 +338,8 @@ admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) con
             route.upstreams.back().evidence = sources_.evidence(status);
             route.is_in_proxy = route.is_in_proxy || running.routes(status);
         }
+        if (rollout.serves_pinned && service::uses_port(*application.options))
+            admin::show_pinned(driver.recalled_targets(), application.name, route.upstreams);
     }
     view.vacant = admin::vacant_rows(registry, guards);
     for (admin::VacantRow& row : view.vacant) {
@@ -469,6 +473,7 @@ admin::Judgement NodeViews::judged(const admin::RoutesView& routes,
         situation.own_refusals = watch->refusals();
         situation.own_faults = with_own_ports(watch->faults(), sources_.tunnel);
         situation.still_served = watch->still_served();
+        situation.own_withheld = watch->withheld();
         situation.delivery = watch->delivery_problems();
     }
     if (routes_anything()) {

@@ -131,11 +131,14 @@ void BalancerReports::take(const std::string& balancer, const service::BackendRe
     for (const auto& [application, port, problem, reason, is_blocked] : answer.faults) {
         report.faults.push_back({balancer, application, port, problem, reason, is_blocked});
     }
-    deliveries_.handle_report(runtime::now(), balancer,
-                              {.delivery = answer.delivery,
-                               .refused = refused_applications(report.refusals, answer),
-                               .has_warnings = !report.refusals.empty() || !report.faults.empty() ||
-                                               !report.still_served.empty()});
+    for (const service::BackendReport::Fault& each : answer.withheld)
+        report.withheld.push_back({balancer, each.application, each.port, each.problem});
+    deliveries_.handle_report(
+        runtime::now(), balancer,
+        {.delivery = answer.delivery,
+         .refused = refused_applications(report.refusals, answer),
+         .has_warnings = !report.refusals.empty() || !report.faults.empty() ||
+                         !report.still_served.empty() || !report.withheld.empty()});
     // A balancer logs and shows its own refusals already.
     if (balancer != calls_.self()) keep(balancer, std::move(report));
 }
@@ -163,6 +166,15 @@ std::vector<admin::FaultRow> BalancerReports::faults() const {
     for (const auto& [balancer, report] : reports_) {
         if (balancers_.answers(balancer))
             std::ranges::copy(report.faults, std::back_inserter(rows));
+    }
+    return rows;
+}
+
+std::vector<admin::FaultRow> BalancerReports::withheld() const {
+    std::vector<admin::FaultRow> rows;
+    for (const auto& [balancer, report] : reports_) {
+        if (balancers_.answers(balancer))
+            std::ranges::copy(report.withheld, std::back_inserter(rows));
     }
     return rows;
 }

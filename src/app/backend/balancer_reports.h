@@ -59,6 +59,7 @@ class BalancerReports {
     [[nodiscard]] std::vector<service::Refusal> refusals() const;
     /// Of the other living balancers.
     [[nodiscard]] std::vector<admin::FaultRow> faults() const;
+    [[nodiscard]] std::vector<admin::FaultRow> withheld() const;
     /// The union of service::BackendReport::still_served of the other living balancers.
     [[nodiscard]] std::set<std::string> still_served() const;
     /// A sentence for each balancer whose own rules replace our access rules.
@@ -70,6 +71,7 @@ class BalancerReports {
         std::vector<admin::FaultRow> faults{};
         std::vector<std::string> replaced{};
         std::vector<std::string> still_served{};
+        std::vector<admin::FaultRow> withheld{};
     };
     struct Probe {
         std::list<runtime::CheckRun> connections;

@@ -77,9 +77,14 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
         admin::backend_faults(proxy_.rollout().left_out, statuses, tunnel_);
     admin::StillServed still_served = admin::find_still_served(statuses);
     admin::add_evidence(statuses, evidence_, faults, still_served);
-    const std::vector<admin::FaultRow> before = std::exchange(faults_, std::move(faults));
     std::vector<admin::FaultRow> changed;
-    std::ranges::set_symmetric_difference(before, faults_, std::back_inserter(changed));
+    const auto replace = [&changed](auto& rows, std::vector<admin::FaultRow> current) {
+        std::ranges::set_symmetric_difference(rows, current, std::back_inserter(changed));
+        rows = std::move(current);
+    };
+    replace(faults_, std::move(faults));
+    replace(withheld_,
+            admin::withheld_applications(statuses, routes_.maintenance(), calls_.self()));
     std::set<std::string> members;
     for (const admin::FaultRow& each : changed) members.insert(each.node);
 
@@ -124,6 +129,10 @@ service::BackendReport BackendReports::refusals_of(const std::string& member) co
          std::ranges::equal_range(faults_, member, {}, &admin::FaultRow::node)) {
         report.faults.push_back(
             {each.application, each.application_port, each.problem, each.reason, each.is_blocked});
+    }
+    for (const admin::FaultRow& each :
+         std::ranges::equal_range(withheld_, member, {}, &admin::FaultRow::node)) {
+        report.withheld.push_back({.application = each.application, .problem = each.problem});
     }
     for (const auto& [backend, application] : still_served_) {
         if (backend == member) report.still_served.push_back(application);

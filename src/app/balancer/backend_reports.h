@@ -51,8 +51,9 @@ class BackendReports {
     admin::EvidenceSource evidence_ = [](const auto&) { return admin::VisitorEvidence(); };
     std::function<void(const std::string&)> asked_ = [](const auto&) {};
     service::Turns turns_;
-    std::vector<admin::FaultRow> faults_;  ///< As backends were told.
-    admin::StillServed still_served_;      ///< Likewise.
+    std::vector<admin::FaultRow> faults_;    ///< As backends were told.
+    std::vector<admin::FaultRow> withheld_;  ///< Likewise.
+    admin::StillServed still_served_;        ///< Likewise.
     service::DeliveryResponder responder_;
 };
 

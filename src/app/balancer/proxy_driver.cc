@@ -12,7 +12,6 @@
 #include "proxy/generator/shared_certificates.h"
 #include "runtime/host/files.h"
 #include "service/routing/registry.h"
-#include "service/table/guard_record.h"
 
 namespace scrimp::app {
 namespace {
@@ -183,6 +182,7 @@ void ProxyDriver::handle_ended(const proxy::RolloutEnded& end) {
     if (auto accepted = rollout_.shared_accepted(); accepted || is_accepted) {
         served_table_ = std::move(accepted);
         recalled_.clear();
+        targets_.clear();
         recall_served_table(end.generation);
     }
     if (end.verdict == proxy::Verdict::Activated) {
@@ -217,6 +217,7 @@ void ProxyDriver::recall_served_table(const std::string& generation) {
         if (!table) return;
         std::ranges::sort(table->routes, {}, &service::Route::application);
         served_table_ = std::make_shared<const service::RoutingTable>(*std::move(table));
+        targets_ = service::recorded_targets(texts->guards).value_or(service::RecordedTargets());
         hooks_.sites_changed();
     });
 }

@@ -23,6 +23,7 @@
 #include "proxy/rollout/rollout.h"
 #include "runtime/drivers/rollout_driver.h"
 #include "runtime/host/socket_table.h"
+#include "service/table/guard_record.h"
 
 namespace scrimp::service {
 class Registry;
@@ -86,6 +87,8 @@ class ProxyDriver {
     /// upstreams.
     [[nodiscard]] const service::RoutingTable* served_table() const { return served_table_.get(); }
     [[nodiscard]] const auto& shared_served_table() const { return served_table_; }
+    /// Returns the upstreams of a generation from the history.
+    [[nodiscard]] const service::RecordedTargets& recalled_targets() const { return targets_; }
     /// Returns the applications that the proxy did not accept in the latest successful rollout.
     [[nodiscard]] const std::vector<proxy::LeftOut>& left_out() const { return left_out_; }
     /// Returns proxy::handshake_samples_in() the configuration that was activated last.
@@ -129,6 +132,7 @@ class ProxyDriver {
     ProxyPing ping_;
     std::shared_ptr<const service::RoutingTable> served_table_;
     std::string recalled_;  ///< The generation that recall_served_table() has looked for.
+    service::RecordedTargets targets_;
     std::vector<proxy::LeftOut> left_out_;
     std::vector<std::string> handshake_samples_;
     std::vector<Problem> weakened_;  ///< Options that the proxy does not apply in full.

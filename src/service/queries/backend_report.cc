@@ -41,6 +41,7 @@ void visit_fields(StructFields& json, BackendReport& report) {
     json.required("delivery", report.delivery);
     json.unless_empty("left-out", report.left_out, {.entries = applications_max});
     json.unless_empty("still-served", report.still_served, {.entries = applications_max});
+    json.unless_empty("withheld", report.withheld, {.entries = applications_max});
 }
 
 }  // namespace scrimp::service

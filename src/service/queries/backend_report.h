@@ -44,6 +44,9 @@ struct BackendReport {
     std::vector<LeftOut> left_out{};  ///< The proxy does not accept them.
     /// The applications that fail a check on the backend, but whose visitors are served.
     std::vector<std::string> still_served{};
+    /// The applications that work, but that an operator has taken out on the balancer, or whose
+    /// authentication service is down.
+    std::vector<Fault> withheld{};
 };
 void visit_fields(StructFields& json, BackendReport& report);
 

@@ -23,11 +23,10 @@ std::string target_address(const Application& application, const Endpoint& endpo
     return endpoint.port == discard_port ? "" : endpoint.text();
 }
 
-std::optional<std::set<std::pair<std::string, std::string>>> recorded_targets(
-    std::string_view record) {
+std::optional<RecordedTargets> recorded_targets(std::string_view record) {
     const Result<Json> json = parse_json(record, {.bytes_max = record_bytes_max});
     if (!json || !value_at(*json, "targets").is_object()) return std::nullopt;
-    std::set<std::pair<std::string, std::string>> targets;
+    RecordedTargets targets;
     for (const auto& [name, list] : json->at("targets").items()) {
         for (const Json& each : list) {
             if (each.is_string()) targets.emplace(name, each.get<std::string>());

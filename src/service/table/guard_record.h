@@ -24,10 +24,10 @@ namespace scrimp::service {
 
 /// Returns the endpoint, folder or socket that receives the requests. It is empty if there is none.
 [[nodiscard]] std::string target_address(const Application& application, const Endpoint& endpoint);
-/// Returns the pairs of a lower-case name and a target_address() in a guard record. Versions before
-/// 0.4 did not record them.
-[[nodiscard]] std::optional<std::set<std::pair<std::string, std::string>>> recorded_targets(
-    std::string_view record);
+/// Pairs of an application's lower-case name and a target_address().
+using RecordedTargets = std::set<std::pair<std::string, std::string>>;
+/// Versions before 0.4 did not record them.
+[[nodiscard]] std::optional<RecordedTargets> recorded_targets(std::string_view record);
 
 /// Names each application that would have a place of `present` with a weaker guard if `earlier`
 /// were served: "admin at shop.example/admin (allow, basic-auth)". `present.closed` has the guards
