@@ -6,7 +6,7 @@ import json
 import pathlib
 import unittest
 
-from harness import axe
+from harness import axe, socket_client
 from harness.browser import DRIVER, Browser
 from harness.case import ClusterCase
 from harness.forward import Forward
@@ -222,8 +222,46 @@ class Dashboard(ClusterCase):
         door = self.open(self.cluster.balancer)
         b2.start()
         self.see("web.scrimp.test/admin guarded by allow", "#sites")
-        self.assertEqual(len(self.browser.find_all("#sites li.site")), 2)
+        self.see("1 of 1 site up", "h1")
+        origin = f"https://web.scrimp.test:{self.cluster.nginx.https_port}"
+        self.assertCountEqual(self.browser.run(
+            "return [...document.querySelectorAll('#sites .name a')].map((each) => each.href)"),
+            [f"{origin}/", f"{origin}/admin"])
         self.assert_quiet(door)
+
+    def test_taking_out_the_last_backend_warns_and_shows_on_that_backend(self):
+        self.cluster.balancer.config["load-balancer-config"]["traffic-metrics"] = True
+        name = "backend-" + 50 * "w"
+        backend, = self.start(name)
+        self.open(self.cluster.balancer)
+        self.see("Its certificate expires in", "#sites")
+        self.browser.click(f"Take out: {name} of web")
+        self.see("Visitors will receive 503", "dialog")
+        self.assert_for_everybody("the last backend")
+        self.browser.find("dialog input").fill("new disk")
+        self.browser.click("Take out", "dialog")
+        self.see("Put back", "#sites")
+        self.browser.press(ESCAPE)
+        wait_until(lambda: "Put back" in (self.browser.run("return document.activeElement.ariaLabel")
+                                          or ""), 20, "the focus is on the new button")
+        wait_until(lambda: self.cluster.get("web.scrimp.test").status == 503, 20, "it is closed")
+        wait_until(lambda: socket_client.ask(self.cluster.balancer, "/v1/applications").json[
+            "applications"][0]["site"].get("requests", {}).get("errors"), 20, "the 503 is counted")
+        self.open(backend.node)
+        self.see("balancer has taken web out of service", "#sites")
+        self.see("0 of 1 site up, 1 in maintenance", "h1")
+        self.assert_for_everybody("a long node name")
+
+    def test_a_pinned_configuration_shows_the_backends_that_serve(self):
+        b1, = self.start("b1")
+        balancer = self.cluster.balancer
+        generation = socket_client.ask(balancer, "/v1/status").json["rollout"]["generation"]
+        b2 = self.cluster.add_backend("b2").start()
+        self.cluster.wait_routed(b1, b2)
+        scrimplb("config", "rollback", generation, "--config-file", balancer.config_path)
+        self.open(balancer)
+        self.assertIn(b2.upstream, self.see("not in the pinned configuration", "#sites tr.out"))
+        self.assertIn(b1.upstream, self.see("100 %", "#sites tbody tr:not(.out)"))
 
     def test_everybody_can_use_it_in_every_state(self):
         """axe-core looks at it by day on a desk, and by night on a phone."""
@@ -236,7 +274,11 @@ class Dashboard(ClusterCase):
         self.browser.click("Open", "dialog")
         self.see("this is not the token", "dialog")
         self.assert_for_everybody("the question for the token")
-        self.browser.find("dialog input").fill(TOKEN)
+        self.browser.find("dialog input").fill("wr\u00f6ng\u2026")
+        self.browser.click("Open", "dialog")
+        wait_until(lambda: self.browser.run(
+            "return document.querySelector('dialog[open] input')?.value === ''"), 20, "it asks again")
+        self.browser.find("dialog input").fill(f"\u201c{TOKEN}\u201d")
         self.browser.click("Open", "dialog")
         self.see("scrimplb serve DOMAIN PORT", "#sites .how.first")
         self.see("scrimplb invite", "#members .how.first")

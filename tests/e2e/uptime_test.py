@@ -124,6 +124,8 @@ class UnmanagedProxy(UptimeCase):
             browser.open(page.url)
             browser.wait_text("was down for 7 min", "#traffic", PATIENCE)
             self.assertEqual(len(browser.find_all(".uptime .bad")), 1)
+            browser.click("Warnings")
+            browser.wait_text("was down for 7 min", "#events")
             browser.click("Month")
             browser.wait_text("estimated from a sample", "#traffic", PATIENCE)
             self.assertIn("99.91 %", browser.text("#sites"))

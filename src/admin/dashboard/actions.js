@@ -14,8 +14,13 @@ function upkeepButton(application, node) {
 
 function takeOutButton(node, application) {
     const serves = (route) => route.upstreams.some(({ member }) => member === node);
+    const needsNode = (route) => route.upstreams.filter((each) => each.in_rotation || each.standby)
+        .every(({ member }) => member === node);
+    const isLast = () => known.routes.routes
+        .some((route) => route.application === application && serves(route) && needsNode(route));
     return button("Take out", `${node} of ${application}`, () => ({
         title: `Take ${node} out of ${application}`,
+        warning: isLast() && `This is the last backend of ${application}. Visitors will receive 503.`,
         text: "This load balancer sends it no new requests; running requests finish normally. It stays out until it "
             + "is put back, across restarts too. Other load balancers are not affected.",
         verb: "Take out", path: "/v1/maintenance", reason: true,

@@ -9,8 +9,18 @@ let question = null;
 /** What is being done since it was answered: sentences, and whether it went well once it is over. */
 let deed = null;
 
+/** The place of the button that has opened the dialog. The action often replaces that button. */
+let openedFrom = null;
+
+function restoreFocus() {
+    const place = openedFrom?.isConnected ? openedFrom : document.getElementById("glance");
+    if (document.activeElement === document.body || document.activeElement.closest("dialog"))
+        (place.querySelector("button") ?? document.getElementById("glance")).focus();
+}
+
 function openDialogue(content) {
     const dialogue = document.getElementById("dialogue");
+    if (!dialogue.open) openedFrom = document.activeElement.closest(".action, header, li");
     question = content;
     deed = null;
     dialogue.replaceChildren();  // What was typed and ticked for another question is no answer to this one.
@@ -35,7 +45,7 @@ function form(key, submit, ...content) {
  * Asks, does it, and shows the answer. `wish` makes the body of the request to `path` of the `reason`,
  * if one is asked for, and of whether `others`, a sentence, was ticked.
  */
-function askToAct({ title, text, verb, path, wish, reason = false, others = "" }) {
+function askToAct({ title, warning, text, verb, path, wish, reason = false, others = "" }) {
     const submit = (fields) => perform(path, wish(fields.reason?.value.trim(), fields.others?.checked));
     const reasonField = {
         name: "reason", required: true, autofocus: true, maxlength: REASON_CHARS_MAX, autocomplete: "off",
@@ -44,6 +54,7 @@ function askToAct({ title, text, verb, path, wish, reason = false, others = "" }
     openDialogue(() => [
         h("h2", { id: "dialogue-title" }, title),
         deed ? deedTold() : form("ask", submit,
+            warning && h("p.bad", mark("unhealthy"), warning),
             h("p", text),
             reason && h("label", "Reason, shown in the status", h("input", reasonField)),
             others && h("label.check", h("input", { name: "others", type: "checkbox" }), others),
@@ -79,6 +90,11 @@ function deedTold() {
             isOver ? "Close" : "Close (the action continues)")));
 }
 
+/** Removes the quotes around a pasted token. Any other character that a header cannot contain makes it wrong. */
+function typedToken(text) {
+    return text.replace(/^[\s"'\u2018-\u201f]+|[\s"'\u2018-\u201f]+$/g, "").replace(/[^ -~]/g, "?") || "?";
+}
+
 /** Over TCP; resolves when there is one to try. `refusal`: what the node said to the last one. */
 function askForToken(refusal) {
     const wrong = sessionStorage.getItem(TOKEN);
@@ -88,7 +104,7 @@ function askForToken(refusal) {
     };
     return new Promise((given) => {
         const submit = (fields) => {
-            sessionStorage.setItem(TOKEN, fields.token.value.trim());
+            sessionStorage.setItem(TOKEN, typedToken(fields.token.value));
             closeDialogue();
             given();
         };

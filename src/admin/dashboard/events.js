@@ -4,10 +4,18 @@ const EVENTS_SHOWN = 100;
 /** The marks of severities; "info" has none. */
 const SEVERITIES = { error: "unhealthy", warning: "suspect" };
 
-function events({ events: all }) {
+/** The node keeps its events only in memory, so the earlier ones come from the history of the sites. */
+function earlierEvents() {
+    const begin = Date.parse(known.events.at(-1)?.at ?? known.status.started);
+    return (known.history.all?.events ?? []).filter(({ at }) => Date.parse(at) < begin).toReversed()
+        .map(({ kind, at, text }, i) => ({ key: `earlier:${i}`, kind, at, severity: "info", text, news: text }));
+}
+
+function events() {
+    const all = [...known.events, ...earlierEvents()];
     const wanted = chosen.only.events ?? "news";
-    const isWanted = ({ severity, news }) => wanted === "all"
-        || (wanted === "news" ? Boolean(news || chosen.find.events) : severity !== "info");
+    const isWanted = ({ severity, news, kind }) => wanted === "all"
+        || (wanted === "news" ? Boolean(news || chosen.find.events) : severity !== "info" || kind === "outage");
     const found = onceEach(all.filter((event) => isWanted(event)
         && isFound("events", event.text, event.news ?? "", event.severity, event.at, clockTime(event.at))));
     const [first, more] = firstOf("events", found, EVENTS_SHOWN);

@@ -17,7 +17,7 @@ function isBalancer() {
 function bar({ status, link, trouble }) {
     const sections = Object.entries(SECTIONS).filter(([id]) => id !== "configuration" || isBalancer());
     return [
-        h("a.brand", { href: "#glance" }, emblem(), status ? status.node : "Scrimp LB"),
+        h("a.brand", { href: "#glance" }, emblem(), h("span", status ? status.node : "Scrimp LB")),
         h("nav", { "aria-label": "Sections" },
             status && sections.map(([id, title]) => h("a", { href: `#${id}` }, title))),
         h(`span.lamp.${link}`, { title: trouble }, h("i", { "aria-hidden": "true" }), LINKS[link]),
@@ -88,7 +88,7 @@ function balancerFacts(status) {
 function certificateFact({ days_left: days, domains, overdue }) {
     const tone = overdue ? certificateTone(days) : "";
     return days < 0 ? fact("Certificate", "expired", domains[0], tone)
-        : fact("Certificate", counted(days, "day"), "until the next one expires", tone);
+        : fact("Certificate", counted(days, "day"), `until that of ${domains[0]} expires`, tone);
 }
 
 /** For a certificate whose renewal is overdue. */

@@ -69,6 +69,7 @@ document.getElementById("dialogue").addEventListener("close", (event) => {
     const isLocked = known.link === "locked" && !sessionStorage.getItem(TOKEN);
     if (isLocked) event.target.showModal();  // There is nothing to be seen without.
     else question = null;
+    if (!isLocked) restoreFocus();
 });
 document.addEventListener("visibilitychange", () => document.hidden ? hangUpUnseen() : refreshWithin(0));
 new ResizeObserver(render).observe(document.getElementById("page"));

@@ -90,26 +90,36 @@ function siteItem(row, shownFixes) {
                 days < 0 ? "certificate expired" : `certificate expires in ${counted(days, "day")}`),
             h("div.figures", uptimeBar(site), requestsLine(site))),
         button,
-        isOpen && [backendTable(row), failureList(row)]);
+        isOpen && [backendTable(row), days >= 0 && !row.certificate_overdue
+            && h("p.soft.certificate", { key: "certificate" }, `Its certificate expires in ${counted(days, "day")}.`),
+        failureList(row)]);
 }
 
-/** The proxy names no application for a site without a backend. */
-function failureList({ application: name, domains }) {
+/** Returns the path of a site without a final slash. */
+function pathOf({ site }) {
+    return site.place.replace(/^[^/]*/, "");
+}
+
+/** Returns the site with the longest path that contains the request. The log names no application after a 503. */
+function siteOfRequest({ application, host, uri }) {
+    const path = `${uri.split("?")[0]}/`;
+    return known.applications
+        .filter((row) => (application ? row.application === application : row.domains.includes(host)))
+        .toSorted((a, b) => pathOf(b).length - pathOf(a).length)
+        .find((row, i, all) => path.startsWith(`${pathOf(row)}/`) || (application && i === all.length - 1));
+}
+
+function failureList(row) {
     const failures = known.failures
-        .filter(({ application, host }) => (application ? application === name : domains.includes(host)))
+        .filter((each) => siteOfRequest(each)?.site.place === row.site.place)
         .slice(-FAILURES_SHOWN).reverse();
     return failures.length > 0 && h("div.failures", { key: "failures" }, h("b", "Last failed requests"),
         failures.map(({ at_ms: at, status, method, uri, cause }) =>
             h("p", ago(new Date(at).toISOString(), " ago"), ": ", code(`${status} ${method} ${uri}`), ` ${cause}`)));
 }
 
-/** The address that a browser opens, if there is one. */
-function siteLink({ domains, listen_port: port, protocol, site }) {
-    const domain = domains.find((each) => !each.startsWith("*."));
-    if (!domain || protocol === "tcp" || protocol === "udp") return h("b", site.name);
-    const usual = port === 80 || port === 443 ? "" : `:${port}`;
-    const href = `http${port === 80 ? "" : "s"}://${domain}${usual}/`;
-    return h("a", { href, target: "_blank", rel: "noreferrer" }, site.name);
+function siteLink({ site: { url, name } }) {
+    return url ? h("a", { href: url, target: "_blank", rel: "noreferrer" }, name) : h("b", name);
 }
 
 function backendsInWords({ serving: served, backends }) {
@@ -147,7 +157,7 @@ function backendRow(application, { member, endpoint, state, since, share, why, n
         sinceCell(since),
         h("td.traffic", portion(share)),
         h("td.why", [why, note, requestsInWords(requests)].filter(isThere).join("; ")),
-        h("td.action", upkeepButton(application, member)));
+        h("td.action", member && upkeepButton(application, member)));
 }
 
 function portion(share) {
