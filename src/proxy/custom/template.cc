@@ -188,8 +188,8 @@ Result<std::vector<std::string_view>> check_template(const RenderOptions& option
 }
 
 std::optional<std::string> lacks_custom(const service::Application& application) {
-    if (runs_php(*application.options)) return "php: not available with a template; use nginx";
-    if (is_tls_stream(application)) return "tls: not available with a template; use nginx";
+    if (runs_php(*application.options)) return "php: not available with a custom template";
+    if (is_tls_stream(application)) return "tls: not available with a custom template";
     if (!application.options->share) return std::nullopt;
     return "share: a template cannot check links";
 }
