@@ -228,7 +228,7 @@ class Floating(EntranceCase):
 
     @slow
     def test_keepalived_follows_readiness(self) -> None:
-        recipe, = files_of(section_of("entrance.md", "On a LAN: keepalived"), "text")
+        recipe, = files_of(section_of("high-availability.md", "On a LAN: keepalived"), "text")
         balancers = [self.balancer("lb1"), self.balancer("lb2")]
         self.serving(balancers[0], 1)
         for each in balancers:

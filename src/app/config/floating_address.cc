@@ -42,7 +42,8 @@ void read_floating_address(const Setting& key, LoadBalancerConfig& to) {
 constexpr auto floating_address_table = std::to_array<BalancerRow>({
     {"floating-address", takes::object([] { return specs_of(floating_table); }), no_default,
      Shown::All, Needs::Restart,
-     "a [floating address](entrance.md#a-floating-address) for failover", read_floating_address},
+     "a [floating address](high-availability.md#a-floating-address) for failover",
+     read_floating_address},
 });
 
 }  // namespace

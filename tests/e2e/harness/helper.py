@@ -1,4 +1,4 @@
-"""scrimplb-fetch spoken to directly: one request in, one answer out (docs/helpers.md)."""
+"""scrimplb-fetch spoken to directly: one request in, one answer out (docs/seeds.md)."""
 
 import json
 import os
