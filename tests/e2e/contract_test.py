@@ -385,7 +385,13 @@ class Contract(RequestCase):
     def test_exceptions_are_named(self):
         named = {name for words in rows_of(TABLE).values()
                  for name in re.findall("|".join(NAMES.values()), words)}
-        self.assertEqual(named, {"nginx", "HAProxy", "Caddy"})
+        self.assertEqual(named, {"nginx"})
+        rows = {*rows_of(TABLE), *rows_of("What applications can rely on"),
+                *rows_of("In front of an application")}
+        for page in ("haproxy.md", "caddy.md"):
+            exceptions = set(rows_of("Differences from nginx", page))
+            self.assertTrue(exceptions & set(rows_of(TABLE)), page)
+            self.assertLessEqual(exceptions, rows, page)
 
 
 if __name__ == "__main__":

@@ -5,12 +5,12 @@ import os
 import unittest
 from typing import Any, Callable
 
-MANUAL = os.path.join(os.path.dirname(__file__), "..", "..", "..", "docs", "requests.md")
+MANUAL = os.path.join(os.path.dirname(__file__), "..", "..", "..", "docs")
 
 
-def rows_of(heading: str) -> dict[str, str]:
+def rows_of(heading: str, page: str = "requests.md") -> dict[str, str]:
     """{first cell: the others} of the table in this section."""
-    with open(MANUAL, encoding="utf-8") as file:
+    with open(os.path.join(MANUAL, page), encoding="utf-8") as file:
         section = file.read().split(f"## {heading}\n")[1].split("\n## ")[0]
     cells = [line.strip("|").split(" | ") for line in section.splitlines()
              if line.startswith("| ")][1:]
