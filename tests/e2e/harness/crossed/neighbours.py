@@ -103,7 +103,7 @@ def neighbour_has_slow_readers(stage: Stage) -> None:
         sizes = world.balancer.run(f"ps -o rss= -C {ENGINE}")
         megabytes = sum(map(int, sizes.split())) >> 10
         print(f"    the proxy uses {megabytes} MB", flush=True)
-        # Caddy's memory has no limit (docs/requests.md).
+        # Caddy's memory has no limit (docs/caddy.md).
         assert ENGINE == "caddy" or megabytes < PROXY_MEGABYTES_MAX
 
 
