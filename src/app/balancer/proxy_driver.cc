@@ -140,6 +140,11 @@ proxy::RolloutView ProxyDriver::rollout() const {
     return view;
 }
 
+bool ProxyDriver::has_loaded_certificates() const {
+    const proxy::RolloutView view = rollout_.view();
+    return !has_new_certificates_ && view.phase == proxy::Phase::Idle && view.failure.empty();
+}
+
 Result<runtime::ConnectionCounts> ProxyDriver::connections_to(const Endpoint& upstream) const {
     using enum runtime::LongLived;
     return runtime::classify_connections(upstream,

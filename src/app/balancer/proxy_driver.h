@@ -96,6 +96,8 @@ class ProxyDriver {
         return handshake_samples_;
     }
     [[nodiscard]] Result<runtime::ConnectionCounts> connections_to(const Endpoint& upstream) const;
+    /// Returns true if no rollout with the known certificates is pending, and the last succeeded.
+    [[nodiscard]] bool has_loaded_certificates() const;
     [[nodiscard]] CertificateWatch& certificates() { return certificates_; }
     [[nodiscard]] const CertificateWatch& certificates() const { return certificates_; }
     [[nodiscard]] ForeignSiteWatch& foreign_sites() { return foreign_; }

@@ -46,6 +46,9 @@ SiteCertificates::SiteCertificates(boost::asio::io_context& loop, runtime::FileT
 
 admin::CertificatePlan::Facts SiteCertificates::facts() const {
     const auto probed = [this](const proxy::Certificate* expected, const service::Domain& domain) {
+        // Without a port for a handshake, a finished rollout has to confirm the certificate.
+        if (const auto site = domains_.find(domain); site != domains_.end() && site->second == 0)
+            return admin::CertificatePlan::Probed{proxy_.has_loaded_certificates()};
         return admin::CertificatePlan::Probed{
             expected != nullptr && presented_.was_asked(*expected),
             presented_.other_than(expected, domain)};
@@ -56,12 +59,12 @@ admin::CertificatePlan::Facts SiteCertificates::facts() const {
 
 void SiteCertificates::update() {
     const service::RoutingTable* const served = proxy_.served_table();
-    admin::TlsDomains domains;
+    domains_.clear();
     if (served != nullptr && proxy_.generator().serves_generation) {
-        domains = admin::tls_domains(*served, registry_.plan().vacant, http_port_);
+        domains_ = admin::tls_domains(*served, registry_.plan().vacant, http_port_);
         passed_.set_probes(admin::passed_probes(*served));
     }
-    const admin::CertificatePlan::Update next = plan_.update(facts(), domains);
+    const admin::CertificatePlan::Update next = plan_.update(facts(), domains_);
     for (const std::string& warning : next.warnings) budget_.warning(warning);
     presented_.set_probes(next.probes, proxy_.handshake_samples());
     if (driver_ && proxy_.certificates().is_complete()) driver_->set_wanted(next.wanted);

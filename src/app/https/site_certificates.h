@@ -53,6 +53,7 @@ class SiteCertificates {
     runtime::LineBudget& budget_;
     std::uint16_t http_port_;
     admin::CertificatePlan plan_;
+    admin::TlsDomains domains_;
     std::unique_ptr<OrderDriver> driver_;  ///< Null if the proxy orders, or nobody.
     PresentedCertificates presented_;
     PresentedCertificates passed_;  ///< Those of applications with `tls-passthrough`.
