@@ -251,6 +251,8 @@ class Dashboard(ClusterCase):
         self.see("balancer has taken web out of service", "#sites")
         self.see("0 of 1 site up, 1 in maintenance", "h1")
         self.assert_for_everybody("a long node name")
+        ended = scrimplb("maintenance", "off", "--config-file", backend.node.config_path)
+        self.assertIn("However, balancer has taken web out of service", ended.stdout)
 
     def test_a_pinned_configuration_shows_the_backends_that_serve(self):
         b1, = self.start("b1")

@@ -16,7 +16,9 @@
 #include "app/backend/backend.h"
 #include "app/backend/deployment_driver.h"
 #include "app/config/fields.h"
+#include "base/strings.h"
 #include "plan/sites/cache_changes.h"
+#include "problems/site_kinds.h"
 #include "service/health/restarts.h"
 #include "text/json.h"
 #include "text/json_writer.h"
@@ -187,6 +189,15 @@ Backend::Said finish_when_served(boost::asio::io_context& loop,
     };
 }
 
+std::string maintenance_on_balancers(const BalancerReports& reports, const Wish& wish) {
+    for (const admin::FaultRow& each : reports.withheld()) {
+        if (each.problem.is(problems::maintenance) &&
+            equal_but_for_case(wish.application.value_or(each.application), each.application))
+            return ". However, " + join_sentences(each.problem.cause, each.problem.fix);
+    }
+    return "";
+}
+
 void maintain(const Parts& parts, const Wish& wish, const Reply& reply) {
     // A refused application does not keep the whole machine from returning to service.
     std::vector<std::string> named;
@@ -202,6 +213,7 @@ void maintain(const Parts& parts, const Wish& wish, const Reply& reply) {
             if (said && !*wish.on &&
                 is_any_in_state(parts.backend, wish, service::Availability::Draining))
                 *said += ", but a drain continues. To end it, run `scrimplb undrain`";
+            if (said && !*wish.on) *said += maintenance_on_balancers(parts.reports, wish);
             finish(said);
         });
 }
