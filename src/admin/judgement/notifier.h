@@ -74,7 +74,7 @@ class Notifier {
         std::optional<Instant> opened_at{};
         bool is_being_told_down = false;
         Instant failed_until = Instant::min();  ///< The end of its latest reported outage.
-        std::string failure{};                  ///< The code of that outage.
+        std::optional<std::string> failure{};   ///< The code of that outage.
         bool has_relapsed = false;
     };
 

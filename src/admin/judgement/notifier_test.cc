@@ -20,8 +20,9 @@ class Notifying : public testing::Test {
     std::vector<std::string> pass(Duration time, bool is_down, std::size_t rank = 0) {
         std::vector<std::string> sent;
         for (const Instant end = now_ + time; now_ < end; now_ += 1s) {
-            const auto due =
-                notifier.update(now_, {{"shop", is_down, is_down ? "down" : "up"}}, rank);
+            Alert alert{"shop", is_down, is_down ? "down" : "up"};
+            alert.code = code;
+            const auto due = notifier.update(now_, {alert}, rank);
             if (due.empty()) continue;
             notifier.handle_sent(now_, due, is_received);
             sent.push_back(notification_text(due));
@@ -31,6 +32,7 @@ class Notifying : public testing::Test {
 
     Notifier notifier;
     bool is_received = true;
+    std::string code;
 
   private:
     Instant now_ = Instant{} + 1h;
@@ -97,7 +99,10 @@ TEST_F(Notifying, a_site_that_flaps_causes_no_flood_and_its_last_state_is_sent) 
 
 TEST_F(Notifying, a_day_of_flapping_stays_within_the_limit_of_ntfy) {
     std::size_t sent = 0;
-    for (int change = 0; change < 24 * 180; ++change) sent += pass(20s, change % 2 == 0).size();
+    for (int change = 0; change < 24 * 180; ++change) {
+        code = std::to_string(change);  // With the same cause, it would be a crash loop.
+        sent += pass(20s, change % 2 == 0).size();
+    }
     EXPECT_GT(sent, 200U);
     EXPECT_LE(sent, 250U);
 }
