@@ -30,8 +30,9 @@ set(script "")
 math(EXPR last "${CMAKE_ARGC} - 1")
 foreach(i RANGE 6 ${last})
     file(READ "${CMAKE_ARGV${i}}" text)
-    # Comments that have a line to themselves are not sent to browsers.
+    # Indentation, and comments that have a line to themselves, are not sent to browsers.
     string(REGEX REPLACE "\n *(//[^\n]*|/\\*\\*[^\n]*\\*/)" "" text "\n${text}")
+    string(REGEX REPLACE "\n +" "\n" text "${text}")
     string(APPEND script "${text}")
 endforeach()
 foreach(part style script)
