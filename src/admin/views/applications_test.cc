@@ -82,6 +82,7 @@ TEST(Applications, of_a_balancer_are_told_with_how_each_is_served) {
                              {"site",
                               {{"name", "a.test and 2 more"},
                                {"place", "a.test:443"},
+                               {"url", "https://a.test/"},
                                {"state", "up"},
                                {"planned", true},
                                {"guards", {"allow"}},

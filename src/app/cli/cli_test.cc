@@ -70,8 +70,8 @@ TEST(CommandLine, suggests_a_spelling_or_a_page_and_never_a_command) {
     EXPECT_EQ(usage_error({"qwertz", "a.example", "80"}), "there is no command 'qwertz'.");
     EXPECT_EQ(usage_error({"remove", "a.example"}),
               "there is no command 'remove'. See `scrimplb help unserve`.");
-    EXPECT_EQ(usage_error({"serve", "a.example:8883", "tcp://1883", "--tls"}),
-              "`scrimplb serve` has no flag '--tls'. See /usr/share/doc/scrimplb/tls.md.");
+    EXPECT_EQ(usage_error({"serve", "a.example", "80", "--ssl"}),
+              "`scrimplb serve` has no flag '--ssl'. See /usr/share/doc/scrimplb/tls.md.");
     EXPECT_EQ(usage_error({"serve", "a.example", "80", "--helth-check", "/"}),
               "`scrimplb serve` has no flag '--helth-check'. Did you mean 'health-check'?");
     EXPECT_TRUE(usage_error({"set", "a.example", "alow", "::1"})

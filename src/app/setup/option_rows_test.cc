@@ -153,12 +153,17 @@ service::Options options_of_shop(const service::RoutingTable& table) {
 
 /// Returns the number of proxies that can serve the table.
 int expect_root_accepts(const service::RoutingTable& table) {
-    const proxy::RenderOptions options{
-        .tls_chain_path = "/c.pem", .tls_key_path = "/c.pem", .target_path = "/etc/lb"};
+    const proxy::RenderOptions options{.tls_chain_path = "/c.pem",
+                                       .tls_key_path = "/c.pem",
+                                       .target_path = "/etc/lb",
+                                       .stream_target_path = "/etc/lb.stream"};
     int proxies = 0;
     for (const proxy::Generator& generator : proxy::generators()) {
         const auto is_refused = [&](const service::Route& route) {
-            return generator.lacks(route.application).has_value();
+            const auto lacks = generator.lacks_with_streams != nullptr
+                                   ? generator.lacks_with_streams
+                                   : generator.lacks;
+            return lacks(route.application).has_value();
         };
         if (!generator.serves_generation || std::ranges::any_of(table.routes, is_refused)) continue;
         std::string text = generator.render(table, options).value().text;
@@ -267,7 +272,8 @@ TEST_P(EveryOption, comes_back_from_gossip_the_stored_state_and_the_root_helper)
     const service::RoutingTable& table = balancer_.registry.table();
     if (service::is_local(shop_)) {
         EXPECT_EQ(table.routes.size(), 1U) << "no announcement names a path";
-        EXPECT_EQ(expect_root_accepts({.routes = {{shop_, table.routes.at(0).upstreams}}}), 2);
+        EXPECT_EQ(expect_root_accepts({.routes = {{shop_, table.routes.at(0).upstreams}}}),
+                  runs_php(*shop_.options) ? 1 : 2);
         return;
     }
     if (service::is_standby(shop_)) {

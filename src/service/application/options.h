@@ -288,7 +288,8 @@ inline constexpr std::string_view php = "php";
 inline constexpr std::string_view php_fpm = "php-fpm";
 inline constexpr std::string_view tls = "tls";
 /// These say where one backend has the application.
-inline constexpr std::array of_one_backend{application_host, folder, application_socket};
+inline constexpr std::array of_one_backend{application_host, folder, application_socket, php,
+                                           php_fpm};
 }  // namespace option_key
 
 }  // namespace scrimp::service
