@@ -19,6 +19,7 @@ INTERNAL_COMMANDS = {"wire", "check-nginx", "check-haproxy", "check-caddy", "act
 
 def option_line(option: Entry) -> str:
     value = option.value.split(" ")[0].partition(":{")[0].partition("=")[0]
+    value = "" if value == "Needs:" else value
     flag = f"{option.name} {value}" if value else option.name
     return f"- `{flag}`: {option.text}"
 
