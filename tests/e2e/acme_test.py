@@ -4,6 +4,7 @@ first balancer; the second's is nginx."""
 
 import concurrent.futures
 import http.client
+import json
 import os
 import re
 import subprocess
@@ -157,8 +158,9 @@ class AutomaticHttps(ClusterCase):
         self.assertEqual(self.issuer("stranger.test"), "")
         self.assertTrue(cluster.is_answered_by(WEB, ["one"]))
         self.assertEqual(pebble.log().count("Issued certificate"), 1)
-        status = ("status", "--config-file", cluster.balancer.config_path)
-        wait_until(lambda: re.search(r"shop.test: \d+ days left", scrimplb(*status).stdout), 60,
+        status = ("status", "--format", "json", "--config-file", cluster.balancer.config_path)
+        wait_until(lambda: any(each["domains"] == ["shop.test"] for each in
+                               json.loads(scrimplb(*status).stdout)["certificates"]), 60,
                    "status has the certificate that Caddy presents")
 
 
