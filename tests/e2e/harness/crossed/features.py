@@ -395,8 +395,9 @@ class Php(Feature):
                          f"/srv/php --name php --php-fpm {self.port}")
 
     def visitors(self, visitors: Visitors) -> list[Visitor]:
+        """The node judges .htaccess files, so the proxy fails closed while it restarts."""
         return [*super().visitors(visitors), Visitor(self.site, form_bytes=300_000),
-                Visitor(self.site, "/data/a.txt", is_stranger=True)]
+                Visitor(self.site, "/data/a.txt", is_stranger=True, rejections=(403, 503))]
 
     def signal(self, name: str) -> None:
         self.machine.run(f"systemctl kill --signal={name} {self.unit}")

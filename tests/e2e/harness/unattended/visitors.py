@@ -36,6 +36,8 @@ class Visitor:
     """The time that the application itself takes."""
     is_stranger: bool = False
     """A stranger has no password and comes from an address that the guards reject."""
+    rejections: tuple[int, ...] = (401, 403)
+    """The statuses that a stranger may receive."""
     is_anonymous: bool = False
     """An anonymous visitor has no password either, and so may receive cached copies."""
     listens_to: str = ""
@@ -82,7 +84,7 @@ class Visit:
     @property
     def succeeded(self) -> bool:
         if self.visitor.is_stranger:
-            return self.status in (401, 403)
+            return self.status in self.visitor.rejections
         return self.status in (101, 200) and bool(self.application) and not self.error
 
     @property
