@@ -79,6 +79,10 @@ def crawled_neighbour_has_no_backend(stage: Stage) -> None:
 
 @event
 def neighbour_fills_the_disk(stage: Stage) -> None:
+    """PHP needs the disk for a large request body."""
+    php_sites = stage.sites(lambda feature: "php" in feature.options)
+    stage.judge.allow_failures(
+        lambda visit: visit.visitor.site in php_sites and visit.visitor.form_bytes > 0)
     stage.world.balancer.fill_disk()
     _watch_visits(stage)
     stage.world.balancer.free_disk()
