@@ -171,16 +171,17 @@ class PrivateFiles(PhpCase):
     def test_htaccess_applies_from_the_moment_that_it_is_written(self):
         deep = "a/" * 14
         self.build("data/a.txt", "data/x.php", "data/index.html", "data/b/c/d.png", "up/a.png",
-                   "up/x.php", f"{deep}a.png", "app.yml", "open.yml", "données/é +?.txt")
+                   "up/x.php", f"{deep}a.png", "app.yml", "open.yml", "données/é +?.txt", "b/a.pdf")
         self.serve("--cache")
         denied = ("/data/a.txt", "/data/x.php", "/data/x.php/y", "/data/", "/data/b/c/d.png",
                   "//data//a.txt", "/up/x.php", f"/{deep}a.png", "/app.yml",
-                  "/donn%C3%A9es/%C3%A9%20+%3F.txt")
+                  "/donn%C3%A9es/%C3%A9%20+%3F.txt", "/b/a.pdf")
         self.expect(200, *denied)
         for folder in ("data", deep, "données"):
             self.write(f"app/{folder}/.htaccess", DENY)
         self.write("app/up/.htaccess", "<Files *.php>\ndeny from all\n</Files>\n")
-        self.write("app/.htaccess", '<FilesMatch "^app\\.(?:yml|twig)$">\nRequire all denied\n')
+        self.write("app/.htaccess", 'RewriteRule ^b/ - [F]\n'
+                   '<FilesMatch "^app\\.(?:yml|twig)$">\nRequire all denied\n')
         self.expect(403, *denied)
         self.expect(403, *denied, headers={"Cookie": "session=1"})
         self.expect(200, "/up/a.png", "/open.yml", "/")

@@ -25,8 +25,8 @@ namespace {
 constexpr int htaccess_depth_max = 10;
 
 /// Matches the files for which the web root's own .htaccess is ignored.
-constexpr std::string_view script_or_media_pattern =
-    R"((?:.*[.](?:php|(?i:html?|css|m?js|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf|pdf|mp[34]|webm))|robots[.]txt)\z)";
+constexpr std::string_view page_part_pattern =
+    R"((?:.*[.](?:php|(?i:html?|css|m?js|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf))|robots[.]txt)\z)";
 
 /// Matches hidden files, names with control characters, logs, databases and backups.
 constexpr std::string_view private_file_pattern =
@@ -121,8 +121,7 @@ class PhpWriter {
     /// Sets $scrimp_in_N to the file's folder at depth N, or to an empty string. $scrimp_deep is
     /// the file itself if there are further folders.
     void find_folders() {
-        std::string pattern =
-            fmt::format("(?s)^(?=(?<scrimp_in_0>/(?!{})|))", script_or_media_pattern);
+        std::string pattern = fmt::format("(?s)^(?=(?<scrimp_in_0>/(?!{})|))", page_part_pattern);
         for (int depth = 1; depth <= htaccess_depth_max; ++depth)
             pattern += fmt::format("(?=(?<scrimp_in_{0}>/+(?:[^/]+/+){{{0}}}|))", depth);
         pattern += fmt::format("(?<scrimp_deep>/+(?:[^/]+/+){{{}}}.*|)", htaccess_depth_max + 1);

@@ -6,7 +6,7 @@
 //
 // nginx cannot read .htaccess files. It looks for them in the file's folders, and asks the node if
 // it finds one (proxy/generator/htaccess_gate.h). Nearly every application has one in its web root,
-// so that one is ignored for scripts and media. They are then served while the node is stopped.
+// so that one is ignored for scripts and the parts of a page, which then work without the node.
 #pragma once
 
 #include <functional>
