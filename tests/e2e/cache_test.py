@@ -510,7 +510,7 @@ class Outages(CachedSiteCase):
             self.assertEqual(self.origin(url), "HIT")
             self.assertIn(self.get("/admin").status, (403, 503))
             node.start()
-            self.wait_status("sites up")
+            self.wait_status("1 of 1 site up")
             wait_until(lambda: self.get("/").status == 200, 30, "the blog is back")
             self.cluster.wait_quiet()
             self.assertEqual(self.origin(url), "HIT")

@@ -22,7 +22,7 @@ from harness.fleet import ENGINE, FAILED, HTTPS_PORT, OFFICE, VISITOR, WELL
 from harness.process import ROOT
 from harness.proxy import make_certificate, read
 from harness.secret_server import SECRET, serve_on_port, serve_on_socket
-from one_machine_test import OTHER, OneMachine
+from one_machine_test import OTHER, USAGE, OneMachine
 
 USER = "joe:$2y$05$scrimpscrimpscrimpscruo9c32aOEXmY48BIn3LELRYCXYOUl8Ja"
 PASSWORD = {"Authorization": "Basic " + base64.b64encode(b"joe:secret").decode()}
@@ -196,7 +196,8 @@ class Row:
             results = (case.attempt(self.lb, *words) for words in site.commands)
             failed = next((each for each in results if each.returncode != WELL), None)
             assert failed is not None, "the commands succeeded"
-            case.assertEqual(failed.returncode, FAILED, failed.stdout)
+            lacks_flag = (key, kind) == ("client-ca", "tcp")  # It needs --tls; see tcp_tls_test.py.
+            case.assertEqual(failed.returncode, USAGE if lacks_flag else FAILED, failed.stdout)
             case.assertRegex(failed.stdout.replace(domain, "SITE"), reason)
             return
         is_limit = key == "rate-limit"

@@ -77,7 +77,7 @@ class Openings(FleetCase):
         self.type(self.b1, "set", ADMIN, "allow", OFFICE, "192.0.2.0/24")
         self.assert_stranger_gets(200, 403)
         self.assertEqual(self.lb.get(path="/admin", source=OFFICE).status, 200)
-        self.assertIn("2 of 2 sites up", self.lb.must("status"))
+        self.assertIn("1 of 1 site up", self.lb.must("status"))
         self.assertIn("allow at /admin", self.b1.must("apps"))
         self.assertRegex(self.lb.must("apps"), rf" none\n(  at {WEB}\n)?.* allow\n  at {ADMIN}\n")
         self.assertEqual(self.lb.must("explain", ADMIN).count(" is up"), 1)

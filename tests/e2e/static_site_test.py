@@ -199,9 +199,9 @@ class Pages(FolderCase):
         self.change("set", WEB + "/admin", "allow", OFFICE)
         shutil.rmtree(os.path.realpath(link))
         self.lb.wait_problem("folder-missing", link, f"scrimplb set {WEB} folder PATH")
-        self.lb.wait_status(DEGRADED, "0 of 2 sites up")
+        self.lb.wait_status(DEGRADED, "0 of 1 site up")
         self.build("index.html")
-        self.lb.wait_status(WELL, "2 of 2 sites up")
+        self.lb.wait_status(WELL, "1 of 1 site up")
         self.assertNotIn("folder-missing", self.lb.codes())
         os.remove(link)
         self.lb.wait_problem("folder-missing", link)
@@ -209,7 +209,7 @@ class Pages(FolderCase):
         fix = command_of("troubleshooting.md", "scrimplb set SITE folder")
         self.change(*fix.replace("SITE", WEB).replace("PATH", other).split()[1:])
         self.expect(WEB + "/", 200, "other")
-        self.lb.wait_status(WELL, "2 of 2 sites up")
+        self.lb.wait_status(WELL, "1 of 1 site up")
 
 
 class Caching(FolderCase):
