@@ -62,9 +62,10 @@ Result<void> check_local_path(const service::Application& application, const Con
         return fail("there is no folder " + path + " in this container. Add `- " + path + ":" +
                     path + ":ro` to `volumes` in the Compose file, and run `docker compose up -d`");
     }
-    if (is_folder && !std::filesystem::is_directory(path, ignored))
+    if (is_folder && !std::filesystem::is_directory(path, ignored)) {
         return fail("there is no folder " + path + ": name the one that has " +
                     (runs_php(*application.options) ? "index.php" : "index.html"));
+    }
     if (!is_folder && !std::filesystem::is_socket(path, ignored))
         return fail("there is no socket " + path + ": start the application first");
     if (is_folder) {

@@ -78,9 +78,10 @@ class FolderWriter {
 
     void set_fallback(std::string_view variable, const FallbackFile& file) {
         text_.line(fmt::format("set $scrimp_{} \"{}\";", variable, file.path));
-        if (!file.except_for.empty())
+        if (!file.except_for.empty()) {
             write_set_if(text_, fmt::format("$request_uri ~ \"{}\"", file.except_for), variable,
                          "");
+        }
     }
 
     void withhold_files() {
