@@ -284,7 +284,7 @@ class Paths(OneMachine):
             return self.assertFalse(self.is_served(balancer, WEB, folder))
         for domain, prefix in ((WEB, ""), (OTHER, "/docs")):
             output = self.type(balancer, "serve", domain + prefix, folder)
-            self.assertIn("does not run PHP", " ".join(output.split()))
+            self.assertIn("To run them, add --php", " ".join(output.split()))
             for path in (*sources, "config%2Ephp", "config.ph%70?a.js", "config.php/",
                          "config.php/.", "config.php/a.js/..", "sub/../config.php", "/config.php"):
                 self.assertIn(balancer.get(domain, f"{prefix}/{path}").status, (400, 404), path)
