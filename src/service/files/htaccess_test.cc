@@ -42,10 +42,10 @@ TEST(HtaccessRules, deny_in_every_usual_spelling) {
                              "RewriteRule !\\.png$ - [forbidden]",
                              "RewriteRule ^(.*)$ /download.php?f=$1 [L]",
                              "RewriteCond %{HTTP_COOKIE} !logged_in\nRewriteRule ^ /login [R=302]",
-                             ("RewriteCond %{QUERY_STRING} a [OR]\nRewriteCond %{REQUEST_FILENAME} "
-                              "-f\nRewriteRule . - [F]"),
-                             ("\xEF\xBB\xBF"
-                              "Deny from all"),
+                             R"(RewriteCond %{QUERY_STRING} a [OR]
+RewriteCond %{REQUEST_FILENAME} -f
+RewriteRule . - [F])",
+                             "\uFEFFDeny from all",
                              "# M\xFCll\rDeny from all\r",
                              "Deny \\\r\n from all\r\n"})
         EXPECT_TRUE(htaccess_denies(text)) << text;
@@ -71,10 +71,13 @@ TEST(HtaccessRules, allow_a_file_that_they_do_not_protect) {
           "<LimitExcept GET POST>\nRequire all denied\n</LimitExcept>",
           "Require all denied\n<FilesMatch \"\\.txt$\">\nRequire all granted\n</FilesMatch>",
           "Deny from all\n<Files a.txt>\nAllow from all\n</Files>",
-          ("RewriteCond %{REQUEST_FILENAME} !-f\nRewriteCond %{REQUEST_FILENAME} !-d\n"
-           "RewriteRule . /index.php [L]"),
-          ("RewriteCond %{REQUEST_FILENAME} -s [OR]\nRewriteCond %{REQUEST_FILENAME} -d\n"
-           "RewriteRule ^ - [L]\nRewriteRule ^ index.php"),
+          R"(RewriteCond %{REQUEST_FILENAME} !-f
+RewriteCond %{REQUEST_FILENAME} !-d
+RewriteRule . /index.php [L])",
+          R"(RewriteCond %{REQUEST_FILENAME} -s [OR]
+RewriteCond %{REQUEST_FILENAME} -d
+RewriteRule ^ - [L]
+RewriteRule ^ index.php)",
           "RewriteCond %{HTTP_REFERER} !^$\nRewriteCond %{HTTP_REFERER} !shop\nRewriteRule . - [F]",
           "RewriteCond %{HTTP_USER_AGENT} ^$\nRewriteRule . - [F]",
           "RewriteCond %{HTTP_HOST} !^www\\.\nRewriteRule (.*) https://www.shop.example/$1 [R=301]",
