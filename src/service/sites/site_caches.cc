@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "service/application/access_control.h"
+#include "service/application/local.h"
 #include "service/members/policy.h"
 #include "service/sites/site_memory.h"
 #include "service/table/places.h"
@@ -11,10 +12,15 @@
 namespace scrimp::service {
 namespace {
 
+/// Leaves out the target, which a route loses during an outage.
 Application record_key(Application application) {
     Options options = *application.options;
     options.application_host.clear();
     options.application_socket.clear();
+    options.folder.clear();
+    options.folder_prefix.clear();
+    options.php.reset();
+    options.php_fpm.clear();
     options.has_guarded_path = false;
     application.options = SharedOptions(std::move(options));
     application.application_port = discard_port;
@@ -31,9 +37,8 @@ const Name& name_of_target(const CacheCandidate& target) {
 }
 
 CachedTarget cached_target_of(const CacheCandidate& target) {
-    const std::string& socket = target.application->options->application_socket;
-    return {*target.member, socket.empty() ? target.endpoint.ip_text() : socket,
-            target.endpoint.port};
+    const std::string& path = local_path(*target.application->options);
+    return {*target.member, path.empty() ? target.endpoint.ip_text() : path, target.endpoint.port};
 }
 
 /// Returns the targets that are announced for the routed application. `all` is sorted by name.
