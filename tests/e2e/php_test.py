@@ -186,12 +186,40 @@ class PrivateFiles(PhpCase):
         self.expect(403, *denied, headers={"Cookie": "session=1"})
         self.expect(200, "/up/a.png", "/open.yml", "/")
         self.assertIn(f"{self.root}/data/.htaccess", self.lb.node.log())
-        self.build("a.css")
         self.lb.node.kill()
-        self.expect(200, "/", "/a.css")
+        self.expect(200, "/")
         self.expect(503, "/data/a.txt", "/up/a.png", headers={"Cookie": "session=1"})
         self.lb.start()
         self.expect(200, "/up/a.png")
+
+    def test_the_top_htaccess_covers_every_file_and_outlasts_the_node(self):
+        private = ("content/a.png", "content/a.php", "content/index.html", "content/a.css")
+        self.build(*private, "a.css", "api.php", "unseen.css")
+        self.write("app/.htaccess",
+                   "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule . index.php\n")
+        self.serve()
+        private = [f"/{each}" for each in private]
+        self.expect(200, *private)
+        self.write("app/.htaccess", "RewriteRule ^content/ - [F]\n")
+        self.lb.wait_answer(403, path=private[0])
+        self.expect(403, *private, "/content/")
+        self.expect(200, "/", "/a.css", "/api.php")
+        self.lb.node.kill()
+        self.expect(200, "/", "/a.css", "/api.php")
+        self.expect(503, *private, "/unseen.css")
+        self.write("app/.htaccess", "RewriteRule css$ - [F]\n")
+        self.lb.start()
+        self.lb.wait_answer(403, path="/a.css")
+        self.expect(200, private[0])
+
+    def test_a_rush_for_new_files_is_served(self):
+        self.build(*(f"{n}.png" for n in range(300)))
+        self.write("app/.htaccess", 20 * "RewriteRule ^(cache|vendor)/.*[.](json|lock)$ - [F]\n")
+        self.serve()
+        command = self.curl("/[0-299].png", "--parallel", "--parallel-max", "300", "--output",
+                            "/dev/null", "--write-out", "%{http_code} ")
+        statuses = subprocess.run(command, capture_output=True, text=True).stdout.split()
+        self.assertEqual(statuses, 300 * ["200"])
 
     def test_a_project_is_never_published(self):
         laravel = self.build("composer.json", "storage/a.txt", "public/index.php", "public/a.txt",
@@ -209,6 +237,9 @@ class PrivateFiles(PhpCase):
         self.write("app/.htaccess", "AuthType Basic\nRequire valid-user\n")
         self.assertIn("Add a guard", self.serve(status=FAILED))
         self.serve("--allow", OFFICE)
+        self.build("a.css")
+        self.expect(200, "/a.css", source=OFFICE)
+        self.expect(403, "/a.css")
 
 
 class Features(PhpCase):
@@ -282,6 +313,8 @@ class Features(PhpCase):
         self.expect(503, "/other")
         self.lb.wait_problem("app-not-listening", f"php-fpm is not running at {self.php.listen}")
         self.lb.wait_status(DEGRADED, "Start php-fpm")
+        wait_until(self.lb.node.is_rolled_out, PATIENCE, "the proxy knows of the outage")
+        self.lb.wait_for_old_workers()
         self.expect(200, "/?public", headers=BROWSER)
         self.php.start()
         self.lb.wait_answer(200, path="/other")

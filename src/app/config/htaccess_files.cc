@@ -3,13 +3,13 @@
 #include <unistd.h>
 
 #include <utility>
-#include <vector>
 
 #include "runtime/host/files.h"
 
 namespace scrimp::app {
 
-Result<std::string> find_denying_htaccess(const service::RequestedFile& requested) {
+Result<std::vector<service::Htaccess>> read_htaccess_files(
+    const service::RequestedFile& requested) {
     const std::string& path = requested.path;
     std::vector<service::Htaccess> files;
     for (auto slash = path.find('/'); slash != std::string::npos;
@@ -23,6 +23,11 @@ Result<std::string> find_denying_htaccess(const service::RequestedFile& requeste
     // A sandbox makes a folder look empty.
     if (access((requested.root + path).c_str(), F_OK) != 0)
         return fail("cannot see the files in " + requested.root);
+    return files;
+}
+
+std::string denying_path(const std::vector<service::Htaccess>& files,
+                         const service::RequestedFile& requested) {
     const service::Htaccess* const denying = service::denying_htaccess(files, requested);
     return denying == nullptr ? "" : requested.root + denying->folder + ".htaccess";
 }

@@ -2,14 +2,20 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "service/files/htaccess.h"
 
 namespace scrimp::app {
 
-/// Returns the path of the .htaccess file that denies access, or an empty string. Fails if this
-/// process cannot read those files, or cannot see the requested one.
-[[nodiscard]] Result<std::string> find_denying_htaccess(const service::RequestedFile& requested);
+/// Returns the files of the folders that contain the requested one. Fails if this process cannot
+/// read them, or cannot see the requested file.
+[[nodiscard]] Result<std::vector<service::Htaccess>> read_htaccess_files(
+    const service::RequestedFile& requested);
+
+/// Returns the path of the file that denies access, or an empty string.
+[[nodiscard]] std::string denying_path(const std::vector<service::Htaccess>& files,
+                                       const service::RequestedFile& requested);
 
 }  // namespace scrimp::app

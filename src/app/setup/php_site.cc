@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "app/config/htaccess_files.h"
+#include "app/config/layout.h"
 #include "app/setup/request.h"
 #include "base/strings.h"
 #include "proxy/generator/htaccess_gate.h"
@@ -25,6 +26,26 @@ namespace {
 
 bool has_file(const std::string& folder, std::string_view name) {
     return access(fmt::format("{}/{}", folder, name).c_str(), F_OK) == 0;
+}
+
+Result<std::string> find_denying_htaccess(const service::RequestedFile& file) {
+    return read_htaccess_files(file).map([&](const auto& all) { return denying_path(all, file); });
+}
+
+/// The node rejects every file whose rules it cannot read.
+Result<void> check_node_access(const std::string& root) {
+    const auto user = runtime::user_named(packaged::user);
+    if (!user || !has_file(root, ".htaccess")) return {};
+    std::error_code ignored;
+    if (!runtime::own_container().exists &&
+        std::filesystem::canonical(root, ignored).string().starts_with("/home/"))
+        return fail("the node must read " + root + "/.htaccess, but cannot see /home. Use /srv");
+    const runtime::ScopedUser as_node(*user);
+    if (runtime::may_access(root + "/.htaccess", R_OK)) return {};
+    return fail(fmt::format(
+        "the node runs as {0}, who may not read {1}/.htaccess. Add it to the folder's group, as in "
+        "`adduser {0} www-data`, and restart the node",
+        user->name, root));
 }
 
 std::string php_web_root(const std::string& folder) {
@@ -125,11 +146,12 @@ Result<void> check_php_site(const service::Application& application,
         return checked;
     }
     if (command.force) return {};
+    if (auto checked = check_node_access(root); !checked) return checked;
     const std::string denying = find_denying_htaccess({root, "/index.php"}).value_or("");
     if (!denying.empty() && !has_guard(options)) {
         return fail(denying +
-                    " keeps visitors out of the whole site, but would not apply to its scripts. "
-                    "Add a guard such as --basic-auth, or --force to publish the site");
+                    " keeps visitors out of the whole site, but would not apply to index.php. "
+                    "Add a guard such as --basic-auth, or remove that rule");
     }
     if (const std::string address = service::php_fpm_address(options); address.starts_with('/')) {
         if (auto checked = check_php_socket(address, proxy_user); !checked) return checked;

@@ -3,10 +3,15 @@
 // The proxy sends a GET with the headers below to htaccess_socket_of(), and only if such a file
 // exists. Status 204 allows the request and 403 denies it. Without a response, the visitor receives
 // the site's error page.
+//
+// Nearly every application has such a file in its web root. The node leaves a mark for each file
+// that this one allows, so the proxy does not ask again, and serves the file without the node.
 #pragma once
 
 #include <string>
 #include <string_view>
+
+#include "proxy/generator/generator.h"
 
 namespace scrimp::proxy {
 
@@ -14,6 +19,7 @@ namespace scrimp::proxy {
 inline constexpr std::string_view htaccess_root_header = "scrimp-root";
 inline constexpr std::string_view htaccess_path_header = "scrimp-path";
 inline constexpr std::string_view htaccess_prefix_header = "scrimp-prefix";
+inline constexpr std::string_view htaccess_guard_header = "scrimp-guarded";  ///< 0 or 1.
 
 /// If a PHP application has this subfolder with an index.php, only the subfolder is served.
 inline constexpr std::string_view php_public_folder = "/public";
@@ -26,6 +32,15 @@ inline constexpr std::string_view debian_wordpress_data = "/var/lib/wordpress";
 /// The name is as long as "hold.sock", so the path fits too.
 [[nodiscard]] inline std::string htaccess_socket_of(std::string_view hold_socket) {
     return std::string(hold_socket.substr(0, hold_socket.rfind('/') + 1)) + "deny.sock";
+}
+
+[[nodiscard]] inline std::string htaccess_marks_of(std::string_view hold_socket) {
+    return htaccess_socket_of(hold_socket) + ".allowed";
+}
+
+/// A mark is a directory. Its path is that of the marks, then this, then the file's absolute path.
+[[nodiscard]] inline std::string htaccess_mark_scope(std::string_view prefix, bool is_guarded) {
+    return (is_guarded ? "/guarded-" : "/public-") + fingerprint(prefix);
 }
 
 }  // namespace scrimp::proxy

@@ -16,6 +16,7 @@
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
+#include "service/application/access_control.h"
 #include "service/application/local.h"
 
 namespace scrimp::proxy {
@@ -23,10 +24,6 @@ namespace {
 
 /// nginx asks the node about every file that is nested more deeply.
 constexpr int htaccess_depth_max = 10;
-
-/// Matches the files for which the web root's own .htaccess is ignored.
-constexpr std::string_view page_part_pattern =
-    R"((?:.*[.](?:php|(?i:html?|css|m?js|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf))|robots[.]txt)\z)";
 
 /// Matches hidden files, names with control characters, logs, databases and backups.
 constexpr std::string_view private_file_pattern =
@@ -119,13 +116,20 @@ class PhpWriter {
     }
 
     /// Sets $scrimp_in_N to the file's folder at depth N, or to an empty string. $scrimp_deep is
-    /// the file itself if there are further folders.
+    /// the file itself if there are further folders. The web root is left out if the file is
+    /// marked.
     void find_folders() {
-        std::string pattern = fmt::format("(?s)^(?=(?<scrimp_in_0>/(?!{})|))", page_part_pattern);
+        std::string pattern = R"((?s)^(?=(?<scrimp_in_0>/(?!index[.]php\z)|)))";
         for (int depth = 1; depth <= htaccess_depth_max; ++depth)
             pattern += fmt::format("(?=(?<scrimp_in_{0}>/+(?:[^/]+/+){{{0}}}|))", depth);
         pattern += fmt::format("(?<scrimp_deep>/+(?:[^/]+/+){{{}}}.*|)", htaccess_depth_max + 1);
         text_.line(fmt::format("if ($scrimp_file ~ \"{}\") {{ }}", pattern));
+        if (place_.options.hold_socket.empty()) return;
+        write_set_if(text_,
+                     fmt::format("-d {}{}$scrimp_root$scrimp_file",
+                                 htaccess_marks_of(place_.options.hold_socket),
+                                 htaccess_mark_scope(prefix_, has_guard(options_))),
+                     "in_0", "");
     }
 
     void script() {
@@ -189,6 +193,8 @@ class PhpWriter {
         text_.line(fmt::format("proxy_set_header {} $scrimp_root;", htaccess_root_header));
         text_.line(fmt::format("proxy_set_header {} $scrimp_file;", htaccess_path_header));
         text_.line(fmt::format("proxy_set_header {} '{}';", htaccess_prefix_header, prefix_));
+        text_.line(
+            fmt::format("proxy_set_header {} {:d};", htaccess_guard_header, has_guard(options_)));
         text_.line("proxy_set_header Content-Length '';");
         text_.line("proxy_pass_request_headers off;");
         text_.line("proxy_pass_request_body off;");

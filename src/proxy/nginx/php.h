@@ -5,8 +5,8 @@
 // Only a file that exists is passed to php-fpm, so /upload.jpg/x.php cannot run the upload.
 //
 // nginx cannot read .htaccess files. It looks for them in the file's folders, and asks the node if
-// it finds one (proxy/generator/htaccess_gate.h). Nearly every application has one in its web root,
-// so that one is ignored for scripts and the parts of a page, which then work without the node.
+// it finds one (proxy/generator/htaccess_gate.h). The web root's own file does not apply to its
+// index.php, which handles nearly all pages.
 #pragma once
 
 #include <functional>

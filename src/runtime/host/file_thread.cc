@@ -39,10 +39,12 @@ struct FileThread::Shared {
     FileThread* owner = nullptr;              ///< For the thread of the loop only.
 };
 
-FileThread::FileThread(boost::asio::io_context& loop, std::string place, std::string meanwhile)
+FileThread::FileThread(boost::asio::io_context& loop, std::string place, std::string meanwhile,
+                       std::size_t queue_max)
     : loop_(loop),
       place_(std::move(place)),
       meanwhile_(std::move(meanwhile)),
+      queue_max_(queue_max),
       shared_(std::make_shared<Shared>()),
       slow_(loop, [this](Instant) { report_hang(); }),
       writes_(std::make_unique<RetriedWrites>(loop, *this)) {
@@ -90,7 +92,7 @@ void FileThread::run_all(const std::shared_ptr<Shared>& shared) {
 
 void FileThread::add(Task task, Done done, std::optional<Duration> longest) {
     if (!has_started_) start();
-    if (awaited_.size() >= waiting_max) return refuse(std::move(done));
+    if (awaited_.size() >= queue_max_) return refuse(std::move(done));
     if (awaited_.empty()) {
         begun_ = now();
         slow_.arm(begun_ + told_after);

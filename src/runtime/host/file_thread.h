@@ -45,14 +45,15 @@ class FileThread {
     /// For the log: `place` is what may hang, for example "the disk with /srv", and `meanwhile`
     /// says what that leads to. The thread starts with the first work. If there can be none, that
     /// is logged, and the loop does the work itself.
-    FileThread(boost::asio::io_context& loop, std::string place, std::string meanwhile);
+    FileThread(boost::asio::io_context& loop, std::string place, std::string meanwhile,
+               std::size_t queue_max = waiting_max);
     ~FileThread();
     FileThread(const FileThread&) = delete;
     FileThread& operator=(const FileThread&) = delete;
 
     /// Does `work`, which returns a Result, after all that was given before. Then calls `done` with
     /// the outcome, from the loop. `done` gets an error instead if `longest` passes first, which
-    /// does not end the work, or if waiting_max pieces wait already.
+    /// does not end the work, or if `queue_max` pieces wait already.
     template <class Work, class Answer = std::invoke_result_t<Work>>
     void run(Work work, std::type_identity_t<std::function<void(Answer)>> done,
              std::optional<Duration> longest = std::nullopt) {
@@ -95,6 +96,7 @@ class FileThread {
     boost::asio::io_context& loop_;
     std::string place_;
     std::string meanwhile_;
+    std::size_t queue_max_;
     std::shared_ptr<Shared> shared_;
     std::map<std::uint64_t, Awaited> awaited_;  ///< By number, in the order of the work.
     std::uint64_t last_ = 0;

@@ -139,6 +139,8 @@ class HtaccessJudge {
         }
     }
 
+    void ignore_access_rules_of_root() { folders_.front() = {.file = folders_.front().file}; }
+
     /// Apache applies the Files sections after all folders, and the last setting wins.
     [[nodiscard]] const Htaccess* denier() const {
         const Htaccess* by_require = nullptr;
@@ -197,6 +199,10 @@ class HtaccessJudge {
             rejecting_ = &file;
     }
 
+    [[nodiscard]] std::string relative_path() const {
+        return requested_.path.substr(rewriting_->folder.size());
+    }
+
     /// The visitor uses HTTPS and a browser, and sends no other header and no query.
     [[nodiscard]] bool holds(const ApacheLine& condition) const {
         const std::string file = requested_.root + requested_.path;
@@ -206,6 +212,7 @@ class HtaccessJudge {
               {"%{SCRIPT_FILENAME}", file},
               {"%{DOCUMENT_ROOT}", requested_.root},
               {"%{REQUEST_URI}", url_},
+              {"$1", relative_path()},  // Such rules capture the whole path.
               {"%{THE_REQUEST}", "GET " + url_ + " HTTP/1.1"},
               {"%{REQUEST_METHOD}", "GET"},
               {"%{HTTPS}", "on"},
@@ -222,15 +229,17 @@ class HtaccessJudge {
         return apache_matches(std::string(pattern), subject, ignores_case) != is_negated;
     }
 
-    /// Returns true if the rule sends something else than the file. A redirect to another host or
-    /// scheme is not a protection.
+    /// Returns true if the rule sends something else than the file. A redirect to another host,
+    /// scheme or spelling of its URL is not a protection.
     [[nodiscard]] bool withholds(const ApacheLine& rule, bool is_about_host) const {
         const auto redirect = rule.flag("r", "redirect");
         if (rule.flag("f", "forbidden") || rule.flag("g", "gone") ||
             (redirect && redirect->starts_with('4')))
             return true;
         const std::string target = "/" + rule.word(2) + "/";
-        if (target == "/-/" || is_about_host) return false;
+        const bool keeps_path =
+            target.find('$') < target.find('?') || rule.word(1).find("index") != std::string::npos;
+        if (target == "/-/" || is_about_host || (redirect && keeps_path)) return false;
         return target.find("/" + name_ + "/") == std::string::npos &&
                target.find("/" + name_ + "?") == std::string::npos;
     }
@@ -242,7 +251,8 @@ class HtaccessJudge {
         int skipped = 0;
         for (const ApacheLine& line : rewrites_) {
             if (line.keyword(0) == "rewritecond") {
-                any_holds |= holds(line);
+                // A rule against hotlinking allows the requests of the site's own pages.
+                any_holds |= line.keyword(1) != "%{http_referer}" && holds(line);
                 if (!line.flag("or", "ornext")) all_hold &= std::exchange(any_holds, false);
                 for (const char* const word : {"host", "https", "server_", "proto", "scheme"})
                     is_about_host |= line.keyword(1).find(word) != std::string::npos;
@@ -253,9 +263,9 @@ class HtaccessJudge {
             skipped -= is_skipped ? 1 : 0;
             if (!std::exchange(all_hold, true) || is_skipped) continue;
             const bool is_negated = line.word(1).starts_with('!');
-            const auto matches = apache_matches(line.word(1).substr(is_negated ? 1 : 0),
-                                                requested_.path.substr(rewriting_->folder.size()),
-                                                line.flag("nc", "nocase").has_value());
+            const auto matches =
+                apache_matches(line.word(1).substr(is_negated ? 1 : 0), relative_path(),
+                               line.flag("nc", "nocase").has_value());
             if (matches ? *matches == is_negated : !denies) continue;
             if (denies) return true;
             const bool is_last = line.flag("l", "last") || line.flag("end", "end");
@@ -280,6 +290,9 @@ class HtaccessJudge {
 const Htaccess* denying_htaccess(std::span<const Htaccess> files, const RequestedFile& requested) {
     HtaccessJudge judge(requested);
     for (const Htaccess& file : files) judge.read(file);
+    if (requested.is_guarded && !files.empty() && files.front().folder == "/" &&
+        denying_htaccess(files.first(1), {requested.root, "/index.php"}) != nullptr)
+        judge.ignore_access_rules_of_root();
     return judge.denier();
 }
 

@@ -27,6 +27,9 @@ struct RequestedFile {
     std::string root;      ///< The absolute path of the web root.
     std::string path;      ///< Within the web root, such as "/data/users.txt".
     std::string prefix{};  ///< The URL path of the web root, without a final slash.
+    /// The visitor has passed a guard, which replaces a login that the web root's file requires for
+    /// the whole site.
+    bool is_guarded = false;
 };
 
 /// Returns the entry of `files` that denies access, or null. `files` belong to the folders that

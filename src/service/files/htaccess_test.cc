@@ -86,6 +86,33 @@ RewriteRule ^ index.php)",
         EXPECT_FALSE(htaccess_denies(text)) << text;
 }
 
+TEST(HtaccessRules, of_the_web_root_allow_the_parts_of_a_page) {
+    for (const char* text :
+         {R"(RewriteCond $1 !^(index\.php|data|robots\.txt)
+RewriteRule ^(.*)$ /index.php/$1 [L])",
+          R"(RewriteCond %{HTTP_REFERER} !^https://shop\.example/ [NC]
+RewriteRule \.(jpe?g|php)$ - [F])",
+          R"(RewriteRule ^(.*)\.php$ /$1 [R=301,L])", R"(RewriteRule index\.php$ / [R=301,L])"}) {
+        for (const char* name : {"a.jpg", "index.php"})
+            EXPECT_FALSE(htaccess_denies("", name, text)) << text;
+    }
+    for (const char* text : {"RewriteRule ^data/(.*) index.php [L]", "RewriteRule ^data/ - [F]",
+                             "RewriteRule ^data/(.*) /login?next=$1 [R]",
+                             "RewriteCond $1 !^images\nRewriteRule ^(.*)$ /index.php/$1 [L]"})
+        EXPECT_TRUE(htaccess_denies("", "a.jpg", text)) << text;
+}
+
+TEST(HtaccessRules, let_a_guard_replace_only_a_login_for_the_whole_site) {
+    const auto denies = [](const std::string& outer, const std::string& inner = "") {
+        const std::vector<Htaccess> files{{"/", outer}, {"/data/", inner}};
+        return denying_htaccess(files, {"/srv/app", "/data/a.txt", "", true}) != nullptr;
+    };
+    EXPECT_FALSE(denies("Require valid-user"));
+    EXPECT_TRUE(denies("Require valid-user", "Require valid-user"));
+    EXPECT_TRUE(denies("Require valid-user\n<Files *.txt>\nRequire all denied"));
+    EXPECT_TRUE(denies("Require all denied\n<Files index.php>\nRequire all granted"));
+}
+
 TEST(HtaccessRules, deny_a_script_whose_handler_is_turned_off) {
     for (const char* text : {"php_flag engine off", "SetHandler none", "RemoveHandler .php .phtml",
                              "AddHandler cgi-script .php .pl"})
