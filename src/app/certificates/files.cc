@@ -108,6 +108,7 @@ std::vector<std::string> CertificateFiles::directories() const {
     for (const auto& [name, source] : sources_) {
         parents.insert(fs::path(source.chain).parent_path().string());
     }
+    parents.erase(paths_.obtained);  // Only we write there, and only root may read it.
     all.insert(all.end(), parents.begin(), parents.end());
     return all;
 }
