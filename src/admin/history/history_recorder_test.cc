@@ -207,6 +207,17 @@ TEST(StoredHours, keep_an_access_change_among_many_outages) {
     EXPECT_TRUE(view.omission_text().starts_with("This list omits 200 events."));
 }
 
+TEST(StoredHours, stay_with_a_site_that_gains_a_domain) {
+    const std::vector sites{Site{.domains = {"a", "b"}, .place = "a:1/x"}};
+    HistoryView view(0, 1, {"a:1/x"}, true);
+    view.follow_domains(sites);
+    view.add(0, {.sites = {{"a:1/x", {.up = 1}}, {"b:1", {.up = 9}}, {"b:1/x", {.down = 3}}},
+                 .events = {{.at = 1, .places = {"b:1/x"}}}});
+    view.finish();
+    EXPECT_EQ(parse_json(view.json({})).value().at("sites").at(0).at("uptime_percent"), 25);
+    EXPECT_EQ(view.events().at(0).places, std::vector<std::string>{"a:1/x"});
+}
+
 TEST(StoredHours, are_not_expired_by_a_wrong_clock) {
     std::vector<std::int64_t> hours{900'000};
     for (std::int64_t hour = 1000; hours.size() <= history_hours_max; ++hour) hours.push_back(hour);

@@ -120,6 +120,21 @@ HistoryView::HistoryView(std::int64_t now, std::int64_t hours, std::set<std::str
       counts_requests_(counts_requests),
       hours_(static_cast<std::size_t>(hours)) {}
 
+void HistoryView::follow_domains(std::span<const Site> sites) {
+    for (const Site& site : sites) {
+        if (site.domains.empty() || !site.place.starts_with(site.domains.front() + ":")) continue;
+        const std::string rest = site.place.substr(site.domains.front().size());
+        for (const std::string& domain : std::span(site.domains).subspan(1))
+            aliases_.emplace(domain + rest, site.place);
+    }
+    for (const Site& site : sites) aliases_.erase(site.place);
+}
+
+const std::string& HistoryView::present_place(const std::string& place) const {
+    const auto found = aliases_.find(place);
+    return found == aliases_.end() ? place : found->second;
+}
+
 /// A site also shows the events of its paths, which may no longer exist.
 bool HistoryView::includes_event_of(const std::string& place) const {
     return places_.empty() || places_.contains(place) ||
@@ -130,7 +145,8 @@ void HistoryView::add(std::int64_t hour, const HourRecord& record) {
     if (!covers(hour)) return;
     const std::int64_t index = hour - first_hour_;
     const std::int64_t age = (now_ / hour_seconds) - hour;
-    for (const auto& [place, figures] : record.sites) {
+    for (const auto& [recorded, figures] : record.sites) {
+        const std::string& place = present_place(recorded);
         if (!places_.empty() && !places_.contains(place)) continue;
         hours_[static_cast<std::size_t>(index)].add(figures);
         if (sites_.size() == 2 * history_sites_max && !sites_.contains(place)) continue;
@@ -146,6 +162,7 @@ void HistoryView::add(std::int64_t hour, const HourRecord& record) {
         segment.planned += static_cast<std::uint32_t>(figures.planned);
     }
     for (SiteEvent event : record.events) {
+        for (std::string& place : event.places) place = present_place(place);
         std::erase_if(event.places,
                       [this](const std::string& each) { return !includes_event_of(each); });
         unmerged_places_ += event.places.size();

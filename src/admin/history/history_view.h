@@ -22,6 +22,9 @@ class HistoryView {
     [[nodiscard]] bool covers(std::int64_t hour) const {
         return hour >= first_hour_ && hour - first_hour_ < std::ssize(hours_);
     }
+    /// A site's place changes if it gains a domain that sorts first. Call this before add(), so
+    /// that the view includes what was recorded under the sites' other domains.
+    void follow_domains(std::span<const Site> sites);
     void add(std::int64_t hour, const HourRecord& record);
     /// Takes HistoryRecorder::ongoing().
     void set_ongoing(std::map<std::string, std::int64_t> ongoing) { ongoing_ = std::move(ongoing); }
@@ -53,6 +56,7 @@ class HistoryView {
         SiteFigures day{};
         std::vector<Segment> segments{};
     };
+    [[nodiscard]] const std::string& present_place(const std::string& place) const;
     [[nodiscard]] bool includes_event_of(const std::string& place) const;
     [[nodiscard]] std::string site_text(const Site& site) const;
 
@@ -60,6 +64,8 @@ class HistoryView {
     std::int64_t first_hour_;
     std::int64_t segment_hours_;
     std::set<std::string> places_;
+    std::map<std::string, std::string>
+        aliases_;  ///< Maps a possible former place to the present one.
     bool counts_requests_;
     std::vector<SiteFigures> hours_;
     std::map<std::string, SiteHistory> sites_;

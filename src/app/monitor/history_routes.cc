@@ -40,8 +40,7 @@ void send_history(const HistoryQuery& query, const AdminSources& sources, Histor
                   const HistoryReply& reply) {
     if (std::chrono::seconds{query.seconds} > std::chrono::hours{admin::history_hours_max})
         return reply->send(admin::problem(400, "since: must be at most 30d"));
-    std::vector<admin::Site> sites;
-    if (!query.site.empty() || !query.wants_json) sites = NodeViews(sources).status().judged.sites;
+    std::vector<admin::Site> sites = NodeViews(sources).status().judged.sites;
     std::set<std::string> places;
     if (!query.site.empty()) {
         sites = admin::sites_named(query.site, sites);
@@ -52,6 +51,11 @@ void send_history(const HistoryQuery& query, const AdminSources& sources, Histor
         }
         for (const admin::Site& each : sites) places.insert(each.place);
     }
+    const std::int64_t now = runtime::unix_seconds();
+    admin::HistoryView empty(now, history == nullptr ? 0 : query.hours(), std::move(places),
+                             history != nullptr && sources.balancer->traffic() != nullptr);
+    empty.follow_domains(sites);
+    if (query.site.empty() && query.wants_json) sites.clear();
     const auto send = [query, reply,
                        sites = std::move(sites)](const Result<admin::HistoryView>& view) {
         if (!view) return reply->send(admin::problem(503, view.error().message));
@@ -60,10 +64,7 @@ void send_history(const HistoryQuery& query, const AdminSources& sources, Histor
         response.degraded = !std::ranges::all_of(sites, admin::is_well);
         reply->send(response);
     };
-    const std::int64_t now = runtime::unix_seconds();
-    if (history == nullptr) return send(admin::HistoryView(now, 0, {}, false));
-    history->read({now, query.hours(), std::move(places), sources.balancer->traffic() != nullptr},
-                  send);
+    history == nullptr ? send(empty) : history->read(std::move(empty), send);
 }
 
 /// Sends the stored events that are older than those of GET /v1/events.
