@@ -362,6 +362,23 @@ class Long(PairCase):
             wait_only(host.status, "app-held-back", "log")
         wait_codes(self.lb.status, seconds=3 * PATIENCE)
 
+    def test_a_crash_loop_of_the_only_backend(self) -> None:
+        self.lb = self.balancer(damping="10s")
+        only, = self.serving(self.lb, 1, site(health_check={**QUICK_CHECK, "fall": 1}))
+
+        def is_unstable_after_a_failure() -> bool:
+            only.server.stop()
+            self.lb.wait_problem("app-not-listening")
+            only.server.start()
+            wait_until(lambda: "app-not-listening" not in self.lb.codes(), PATIENCE, "it listens")
+            return "app-unstable" in self.lb.codes()
+
+        self.assertFalse(is_unstable_after_a_failure())
+        wait_until(is_unstable_after_a_failure, 2 * PATIENCE, "the crash loop is reported")
+        wait_only(self.lb.status, "app-unstable", "log")
+        self.lb.wait_answer(200)
+        wait_codes(self.lb.status, seconds=3 * PATIENCE)
+
     def test_a_drain_that_was_forgotten(self) -> None:
         self.start_pair()
         self.b1.must("drain", "web")

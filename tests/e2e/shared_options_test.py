@@ -270,6 +270,7 @@ class Changes(SharedCase):
         self.lb.start()
         self.lb.wait_answer(403, headers=login("old"))
         b2.wait_problem("option-conflict")
+        self.assertIn("0 of 1 site up", self.lb.verb("status").stdout)
         b1.stop()
         self.scrimplb(b2, "set", WEB, "basic-auth", user("new"))
         self.assertEqual(self.accepted(), ["new"])

@@ -156,6 +156,7 @@ class LostGuards(RevokedCase):
         self.lb.settings["notify"] = ["tee", "-a", str(alerts)]
         self.lose("*.members.json")
         self.lb.wait_problem("guards-lost", WEB, "scrimplb config unpin")
+        self.b2.wait_problem("guards-lost", "scrimplb config unpin")
         wait_until(lambda: "config unpin" in alerts.read_text(), PATIENCE, "the alert")
         for _ in range(2):
             self.wait_rolled_out()

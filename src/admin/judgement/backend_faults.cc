@@ -50,9 +50,10 @@ std::vector<FaultRow> backend_faults(const std::vector<proxy::LeftOut>& refused,
     return {rows.begin(), rows.end()};
 }
 
-std::vector<FaultRow> withheld_applications(const std::vector<service::UpstreamStatus>& statuses,
+std::vector<FaultRow> withheld_applications(const service::RoutingPlan& plan,
                                             const service::MaintenanceList& maintenance,
                                             const std::string& balancer) {
+    const std::vector<service::UpstreamStatus>& statuses = plan.upstreams;
     std::map<std::string, bool> is_login_down;
     for (const service::UpstreamStatus& each : statuses) {
         if (const auto& login = each.shown().options->forward_auth)
@@ -89,6 +90,15 @@ std::vector<FaultRow> withheld_applications(const std::vector<service::UpstreamS
                                                 .reason = login->condition.reason,
                                                 .is_outlier = login->is_outlier});
             problem.cause = join_sentences("Its authentication service is down.", problem.cause);
+            rows.push_back({.node = each.member_name, .application = name, .problem = problem});
+        }
+    }
+    for (const service::SitePlan& site : plan.sites) {
+        if (site.guard_reason != service::GuardReason::RecordLost) continue;
+        for (const service::UpstreamStatus& each : site.upstreams) {
+            const std::string& name = each.application->name.text();
+            Problem problem = lost_guards_problem({name}, false);
+            problem.subject = name;
             rows.push_back({.node = each.member_name, .application = name, .problem = problem});
         }
     }

@@ -8,6 +8,7 @@
 #include "admin/judgement/facts.h"
 #include "admin/judgement/unready_containers.h"
 #include "service/members/policy.h"
+#include "service/routing/plan.h"
 #include "service/upstreams/upstream_history.h"
 
 namespace scrimp::admin {
@@ -19,8 +20,8 @@ namespace scrimp::admin {
 
 /// Returns the rows for service::BackendReport::withheld, sorted. `balancer` is this node's name.
 [[nodiscard]] std::vector<FaultRow> withheld_applications(
-    const std::vector<service::UpstreamStatus>& statuses,
-    const service::MaintenanceList& maintenance, const std::string& balancer);
+    const service::RoutingPlan& plan, const service::MaintenanceList& maintenance,
+    const std::string& balancer);
 
 /// Adds the backends whose visits fail to `faults`, and those that serve pages to `still_served` if
 /// they fail their checks or their visits.

@@ -62,6 +62,7 @@ struct UpstreamRow {
     bool is_machine_silent = false;  ///< Gossip suspects the machine, or has declared it dead.
     bool is_standby = false;
     bool is_reserve = false;  ///< See service::Fitness::is_reserve.
+    bool is_damped = false;   ///< It has failed several times within minutes.
     VisitorEvidence evidence{};
     std::optional<service::Refusal> refusal{};  ///< See service::UpstreamStatus::refusal.
     friend bool operator==(const UpstreamRow&, const UpstreamRow&) = default;
@@ -100,6 +101,7 @@ struct RouteRow {
     bool has_cache = false;               ///< The running proxy caches one of its places.
     bool awaits_failback = false;         ///< Its standby may have newer data.
     bool has_lost_guards = false;         ///< It rejects all clients until the loss is accepted.
+    bool has_guard_conflict = false;      ///< Its guards have no client in common.
     service::SiteVerdict verdict{};       ///< It refers to `upstreams`.
 };
 

@@ -87,6 +87,33 @@ Problem reported_loss_of_guards(const Situation& situation) {
     return found == situation.reported.end() ? lost_guards_problem({}, false) : *found;
 }
 
+/// Prefers a report that names the option or the backends.
+Problem guard_conflict_problem(const Situation& situation, const RouteRow& route) {
+    for (const Problem& each : situation.reported) {
+        const std::string domain = each.subject.substr(0, each.subject.find_first_of(":/"));
+        if (each.is(problems::option_conflict) && std::ranges::count(route.domains, domain) > 0)
+            return each;
+    }
+    for (const UpstreamRow& each : route.upstreams) {
+        if (each.refusal) return refusal_problem(*each.refusal);
+    }
+    return {&problems::guards_differ, route.application,
+            fmt::format("No client can pass all access rules of {}.", route.application),
+            "Set the same access rules on every backend of the site."};
+}
+
+/// Returns the problem of a crash loop, which lasts while the application is briefly healthy.
+Problem unstable_problem(const RouteRow& route) {
+    const auto found = std::ranges::find_if(route.upstreams, [](const UpstreamRow& each) {
+        return each.in_rotation && each.is_damped;
+    });
+    if (found == route.upstreams.end()) return {};
+    return {&problems::app_unstable, route.application,
+            fmt::format("{} on {} has failed several times within minutes.", route.application,
+                        found->member_name),
+            "Check the application's log."};
+}
+
 /// Judges a route that has traffic. The most serious problem counts.
 void judge_served(Site& site, const Situation& situation, const RouteRow& route) {
     using enum SiteState;
@@ -132,6 +159,8 @@ void judge_served(Site& site, const Situation& situation, const RouteRow& route)
         site.set(Degraded, requests_problem(situation, route, false));
     } else if (visit) {
         site.set(Degraded, visit);
+    } else if (Problem unstable = unstable_problem(route)) {
+        site.set(Degraded, std::move(unstable));
     } else if (route.certificate_fault) {
         site.set(Degraded, route.certificate_fault);
     } else if (cause == SiteCause::TakenOut) {
@@ -174,6 +203,8 @@ Site judge_route(const Situation& situation, const RouteRow& route, const LeftOu
         site.set(SiteState::Down, unserved_problem(situation.proxy, *rollout));
     } else if (route.has_lost_guards) {
         site.set(SiteState::Down, reported_loss_of_guards(situation));
+    } else if (route.has_guard_conflict) {
+        site.set(SiteState::Down, guard_conflict_problem(situation, route));
     } else {
         judge_served(site, situation, route);
         if (!site.problem.is(problems::certificate_expired)) describe_cache(site, situation.now);

@@ -456,6 +456,10 @@ const std::vector<Staged> all_staged{
      },
      "app-held-back",
      {"degraded      shop.example", "scrimplb explain b2"}},
+    {"an_application_is_healthy_between_crashes",
+     [](Scene& scene) { scene.shop().upstreams[1].is_damped = true; },
+     "app-unstable",
+     {"degraded      shop.example", "on b2 has failed several times"}},
     {"a_backend_finds_its_own_site_unwell",
      [](Scene& scene) {
          scene.this_is_a_backend(

@@ -104,6 +104,7 @@ admin::UpstreamRow row_of(const service::UpstreamStatus& status,
             .is_machine_silent = !responsive.contains(status.member_name),
             .is_standby = service::is_standby(*status.application),
             .is_reserve = status.is_reserve,
+            .is_damped = status.is_damped,
             .refusal = status.refusal == nullptr ? std::nullopt : std::optional(*status.refusal)};
 }
 
@@ -320,6 +321,9 @@ admin::RoutesView NodeViews::route_rows(const service::RoutingTable* served) con
         route.verdict = site.verdict;
         route.has_lost_guards =
             site.guard_reason == service::GuardReason::RecordLost && rollout.pinned.empty();
+        route.has_guard_conflict = (site.guard_reason == service::GuardReason::Conflict ||
+                                    site.guard_reason == service::GuardReason::NoCommonClient) &&
+                                   rollout.pinned.empty();
         route.options = options_text(application);
         route.passes_tls = service::passes_tls(application);
         route.is_tls_stream = service::is_tls_stream(application);

@@ -83,8 +83,8 @@ void BackendReports::update_faults(const std::vector<service::UpstreamStatus>& s
         rows = std::move(current);
     };
     replace(faults_, std::move(faults));
-    replace(withheld_,
-            admin::withheld_applications(statuses, routes_.maintenance(), calls_.self()));
+    replace(withheld_, admin::withheld_applications(routes_.registry().plan(),
+                                                    routes_.maintenance(), calls_.self()));
     std::set<std::string> members;
     for (const admin::FaultRow& each : changed) members.insert(each.node);
 

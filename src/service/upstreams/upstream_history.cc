@@ -117,6 +117,7 @@ const Finding* finding_against(const Condition& announced, const Observation& se
 /// Sets the note, once the rest of the status is known.
 void add_note(Instant now, const Observation& seen, UpstreamStatus& status) {
     const bool is_healthy = status.condition.state == Availability::Healthy;
+    status.is_damped = seen.damped_until > now;
     if (seen.finding != nullptr && !seen.finding->stays.empty()) {
         status.note = seen.finding->stays;
     } else if (status.is_outlier && !seen.outlier->stays.empty()) {
@@ -125,7 +126,7 @@ void add_note(Instant now, const Observation& seen, UpstreamStatus& status) {
         status.note = "the application has no other healthy backend";
     } else if (status.in_rotation) {
         status.note = seen.start_percent < whole_percent ? "starts slowly" : "";
-    } else if (is_healthy && seen.damped_until > now) {
+    } else if (is_healthy && status.is_damped) {
         status.note = "held back: it failed several times within minutes";
         status.until = seen.damped_until;
     } else if (is_healthy) {

@@ -208,6 +208,7 @@ struct UpstreamStatus {
     Instant until = never;
     bool is_outlier = false;        ///< The condition is one of OutlierFindings.
     bool is_reserve = false;        ///< See Fitness::is_reserve.
+    bool is_damped = false;         ///< It has failed several times within minutes.
     std::string missing_standby{};  ///< The member that was the application's standby, and is gone.
     bool awaits_failback = false;   ///< The application's standby may have newer data.
     /// Of this application, or else of the member's whole announcement. Null if there is none.
