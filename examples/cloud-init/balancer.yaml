@@ -1,6 +1,6 @@
 #cloud-config
 # A balancer with nginx, on Debian 12 or 13 in EC2. Change the repository's address, the region and
-# the bucket. The instance's role needs ../aws-s3/balancer-policy.json. docs/unattended.md
+# the bucket. The instance's role needs ../aws-s3/balancer-policy.json. README.md
 # describes the preparations.
 packages: [awscli, curl]
 runcmd:

@@ -1,7 +1,7 @@
 #cloud-config
 # A backend for a launch template of spot instances, on Debian 12 or 13 in EC2. Change the
 # repository's address, the region, the bucket and the last line. The instance's role needs
-# ../aws-s3/backend-policy.json. docs/unattended.md describes the preparations.
+# ../aws-s3/backend-policy.json. README.md describes the preparations.
 packages: [awscli, curl]
 runcmd:
   - |

@@ -5,7 +5,7 @@ import pathlib
 import re
 import sys
 
-from commands import Command, Entry, read_commands  # type: ignore
+from commands import Command, read_commands  # type: ignore
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs" / "commands.md"
 MARKER = "<!-- ./dev reference generates the commands from here. -->\n"
@@ -17,63 +17,25 @@ INTERNAL_COMMANDS = {"wire", "check-nginx", "check-haproxy", "check-caddy", "act
 """The page only names these commands. The man page describes them."""
 
 
-def option_line(option: Entry) -> str:
-    value = option.value.split(" ")[0].partition(":{")[0].partition("=")[0]
-    value = "" if value == "Needs:" else value
-    flag = f"{option.name} {value}" if value else option.name
-    return f"- `{flag}`: {option.text}"
-
-
-def own_options(command: Command) -> list[str]:
-    """Returns a line for each option, except the common ones and those of a site."""
-    writes_files = WRITING_OPTIONS <= {option.name for option in command.options}
+def own_flags(command: Command) -> list[str]:
+    """Returns the flags except the common ones and those of a site."""
+    names = [option.name for option in command.options if not option.is_grouped]
+    writes_files = WRITING_OPTIONS <= set(names)
     described = COMMON_OPTIONS | WRITING_OPTIONS if writes_files else COMMON_OPTIONS
-    return [option_line(option) for option in command.options
-            if option.name not in described and not option.is_grouped]
+    return [name for name in names if name not in described]
 
 
-def arguments_of(command: Command) -> str:
-    """Returns what follows the options in the usage line, such as ` APP -- COMMAND...`."""
+def row_of(command: Command) -> str:
     arguments: str = re.split(r"\[(?:OPTIONS|--[^]]*)\]", command.usage)[-1]
-    return arguments.upper() if command.positionals else arguments
-
-
-def usage_of(command: Command) -> str:
-    return " ".join(command.path) + arguments_of(command)
-
-
-def split_footer(command: Command) -> tuple[str, str]:
-    """Returns the description at the end of the help, and the examples that follow it."""
-    text, *examples = re.split(r"^Examples?:\n", command.footer, flags=re.M)
-    return " ".join(text.split()), "".join(examples)
-
-
-def subcommand_lines(command: Command) -> list[str]:
-    """Lists the subcommands with their options, followed by the options that they all share."""
-    options = [own_options(inner) for inner in command.commands]
-    shared = [line for line in options[0]
-              if len(options) > 1 and all(line in each for each in options)]
-    lines = []
-    for inner, own in zip(command.commands, options):
-        # A subcommand without a footer of its own inherits its parent's.
-        details = split_footer(inner)[0] if inner.footer != command.footer else ""
-        text = f"{inner.summary}. {details}" if details else inner.summary
-        lines.append(f"- `{usage_of(inner)}`: {text}")
-        lines += [f"  {line}" for line in own if line not in shared]
-    return lines + shared
-
-
-def section_of(command: Command) -> str:
-    text, examples = split_footer(command)
+    if command.commands:
+        arguments = " " + "\\|".join(inner.path[-1] for inner in command.commands)
+    elif command.positionals:
+        arguments = arguments.upper()
+    flags = dict.fromkeys(flag for each in command.commands or [command]
+                          for flag in own_flags(each))
     summary = " ".join(command.summary.split()).rstrip(".")
-    lines = subcommand_lines(command) if command.commands else own_options(command)
-    has_arguments = command.positionals or (arguments_of(command) and not command.commands)
-    usage = f"`{usage_of(command)}`: " if has_arguments else ""
-    # The task pages show the other examples in context.
-    example = examples.strip().partition("\n")[0]
-    paragraphs = [f"### {command.path[0]}", f"{usage}{summary}.", text,
-                  "\n".join(lines), f"```sh\n{example}\n```"]
-    return "\n\n".join(filter(None, paragraphs))
+    listed = ", ".join(f"`{flag}`" for flag in flags)
+    return f"| `{command.path[0]}{arguments}` | {summary} | {listed} |\n"
 
 
 def page_for(program: str, page: str) -> str:
@@ -81,10 +43,10 @@ def page_for(program: str, page: str) -> str:
     if not marker:
         sys.exit(f"{PAGE} has no list of commands")
     root = read_commands(program, whole_help="--help-all")
-    sections = "\n\n".join(section_of(command) for command in root.commands
-                           if command.path[0] not in INTERNAL_COMMANDS)
+    rows = "".join(row_of(command) for command in root.commands
+                   if command.path[0] not in INTERNAL_COMMANDS)
     following = rest[rest.index("\n## "):]
-    return f"{before}{marker}\n{sections}\n{following}"
+    return f"{before}{marker}| Command | Purpose | Flags |\n|---|---|---|\n{rows}{following}"
 
 
 def main() -> None:

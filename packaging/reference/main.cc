@@ -34,9 +34,11 @@ class Writer {
     bool run(const fs::path& root) {
         update(root / "packaging/scrimplb.schema.json", schema_text());
         update_troubleshooting(root / "docs/troubleshooting.md");
-        for (const auto& page : fs::directory_iterator(root / "docs")) {
-            if (page.path().extension() != ".md") continue;
-            update(page.path(), with_tables(contents_of(page.path())));
+        for (const char* const folder : {"docs", "examples/scripts", "examples/template"}) {
+            for (const auto& page : fs::directory_iterator(root / folder)) {
+                if (page.path().extension() != ".md") continue;
+                update(page.path(), with_tables(contents_of(page.path())));
+            }
         }
         for (const auto& [name, table] : tables_) {
             if (!placed_.contains(name)) complain("no page has the table '" + name + "'");

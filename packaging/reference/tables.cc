@@ -122,10 +122,6 @@ bool is_option(const KeySpec& key) {
     return std::ranges::count(service::option_keys(), key.name) > 0;
 }
 
-bool describes_backend(const KeySpec& key) {
-    return key.name == service::weight_key || key.name == service::label_key;
-}
-
 Keys keys_of_plugin(std::string_view kind, std::string_view name) {
     const std::vector<app::PluginKeys> plugins = app::plugin_keys();
     const auto is_it = [&](const auto& each) { return each.kind == kind && each.name == name; };
@@ -199,10 +195,10 @@ std::string type_text(const KeySpec& key) {
 
 std::map<std::string, std::string> tables() {
     const Keys application = app::application_keys();
-    const auto is_asked = [](const KeySpec& key) {
-        return is_option(key) || describes_backend(key);
-    };
-    Keys own = filtered(application, [&](const KeySpec& key) { return !is_asked(key); });
+    Keys own = filtered(application, [](const KeySpec& key) {
+        return !is_option(key) &&
+               std::ranges::count(app::option_examples, key.name, &app::OptionExample::key) == 0;
+    });
     std::ranges::stable_partition(own, &KeySpec::is_required);
     return {{"node", key_table(app::node_keys())},
             {"gossip-config", key_table(members_of(app::node_keys(), "gossip-config"))},

@@ -213,7 +213,7 @@ class Examples(ContainerCase):
         host.engine("load", "--input", image)
         invitation = scrimplb("invite", "--print", "--config-file",
                               self.cluster.balancer.config_path).stdout.strip()
-        assignment, *command = command_of("install.md", "SCRIMPLB_INVITATION").split()
+        assignment, *command = command_of("containers/", "SCRIMPLB_INVITATION").split()
         file, socket = EXAMPLES / command[3], str(host.engine.socket)
         compose(host, file, *command[4:], ENGINE_SOCKET=socket,
                 **{assignment.partition("=")[0]: invitation})
@@ -229,7 +229,7 @@ class Examples(ContainerCase):
             ]
 
         self.assertEqual(statuses(), [421] * 4)
-        confirmation = command_of("install.md", "docker compose -f backend.yaml exec").split()
+        confirmation = command_of("containers/", "docker compose -f backend.yaml exec").split()
         self.assertRegex(compose(host, file, *confirmation[4:], ENGINE_SOCKET=socket),
                          "--confirm .*blog")
         wait_until(lambda: statuses() == [200, 403, 421, 421], 30, "the blog awaits a confirmation")

@@ -1,4 +1,4 @@
-"""docs/install.md from "By files" on, to the letter: two machines with a network between them, on each a Debian of its
+"""examples/two-machines to the letter: two machines with a network, on each a Debian of its
 own; the packages, the two files and the three commands of the page; then a request. And the same by
 hand, without packages, with nginx as docs/nginx.md has it.
 
@@ -16,8 +16,8 @@ from harness.pages import command_of, commands_of, files_of, section_of
 from harness.process import ROOT
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, DOMAIN, SiteCase
 
-DOCUMENT = section_of("install.md", "Two files")
-*COMMANDS, ASK = commands_of("install.md", "Three commands")
+DOCUMENT = section_of("two-machines/", "Two files")
+*COMMANDS, ASK = commands_of("two-machines/", "Three commands")
 BLOG = "blog.example.com"
 COMMANDS_MAX, FILE_LINES_MAX = 3, 10
 
@@ -36,7 +36,7 @@ class Document(unittest.TestCase):
 
     def test_quotes_what_the_program_says(self):
         """The remedies are found by these words."""
-        section = section_of("install.md", "If the site does not respond")
+        section = section_of("two-machines/", "If the site does not respond")
         rows = re.findall(r"^\| ([^|]*`[^|]*) \|", section, re.M)[1:]
         told = [phrase for row in rows for phrase in re.findall(r"`([^`]+)`", row)]
         self.assertGreaterEqual(len(told), 6)
@@ -54,23 +54,23 @@ class TwoMachines(SiteCase):
         backend.systemctl("start", "shop")
         for machine, text in zip((balancer, backend), files_of(DOCUMENT)):
             machine.file(CONFIGURATION).write_text(text)
-            self.carry_out(command_of("install.md", "scrimplb validate"), machine)
+            self.carry_out(command_of("two-machines/", "scrimplb validate"), machine)
             canonical = command_of("configuration.md", "scrimplb validate --fix PATH")
             self.assertEqual(json.loads(self.carry_out(
                 canonical.replace("PATH", CONFIGURATION), machine)).keys(), json.loads(text).keys())
         for command in COMMANDS:
             self.carry_out(command, balancer)
         self.wait_for("the shop", lambda: self.curl(ASK))
-        for look, words in ((command_of("install.md", "scrimplb status"), "1 of 1 site up"),
-                            (command_of("install.md", "scrimplb members"), backend.name),
-                            (command_of("install.md", "scrimplb routes"), f"443: {DOMAIN}")):
+        for look, words in ((command_of("two-machines/", "scrimplb status"), "1 of 1 site up"),
+                            (command_of("two-machines/", "scrimplb members"), backend.name),
+                            (command_of("two-machines/", "scrimplb routes"), f"443: {DOMAIN}")):
             self.assertIn(words, self.carry_out(look, balancer))
         self.assertIn("gossip is encrypted", backend.log())
         self.goes_on(balancer, backend)
 
     def goes_on(self, balancer, backend):
         """What the page has after its commands, and finds faults with."""
-        self.carry_out(command_of("install.md", "rm /etc/nginx/sites-enabled/default"), balancer)
+        self.carry_out(command_of("two-machines/", "rm /etc/nginx/sites-enabled/default"), balancer)
         self.change(balancer, lambda each: each["load-balancer-config"].pop("http-port"))
         self.carry_out("systemctl restart scrimplb", balancer)
         self.wait_for("301 Moved", lambda: self.curl(
@@ -80,19 +80,19 @@ class TwoMachines(SiteCase):
             applications = configuration["backend-config"]["applications"]
             applications.append({**applications[0], "name": "blog", "domains": [BLOG]})
         self.change(backend, add_another)
-        self.carry_out(command_of("install.md", "scrimplb reload"), backend)
+        self.carry_out(command_of("two-machines/", "scrimplb reload"), backend)
         self.wait_for("the shop", lambda: self.curl(ASK.replace(DOMAIN, BLOG)))
 
-        keys = command_of("install.md", "scrimplb keyring list")
+        keys = command_of("two-machines/", "scrimplb keyring list")
         self.assertEqual(self.carry_out(keys, balancer), self.carry_out(keys, backend))
-        reachability = command_of("install.md", "scrimplb reachability")
+        reachability = command_of("two-machines/", "scrimplb reachability")
         self.wait_for(backend.name, lambda: self.carry_out(reachability, balancer))
 
 
 class ByHand(SiteCase):
     def test_the_application_answers_without_packages(self):
         balancer, backend = self.add_bare_machine(BALANCER), self.add_bare_machine(BACKEND)
-        *prepare, run = commands_of("install.md", "Without packages")
+        *prepare, run = commands_of("two-machines/", "Without packages")
         for machine in (balancer, backend):
             for program in ("scrimplb", "scrimplb-fetch"):
                 shutil.copy(os.path.join(os.path.dirname(SCRIMPLB), program),
@@ -124,10 +124,10 @@ class ByHand(SiteCase):
         self.wait_for("the shop", lambda: self.curl(ASK))
 
     def set_up_nginx(self, balancer):
-        """The steps of docs/nginx.md, but for the connection limit and the start."""
-        self.carry_out(command_of("nginx.md", "rm /etc/nginx/sites-enabled/default"), balancer)
+        """The steps for nginx, but for the connection limit and the start."""
+        self.carry_out(command_of("two-machines/", "rm /etc/nginx/sites-enabled/default"), balancer)
         main = balancer.file("/etc/nginx/nginx.conf")
-        limit = re.search(r"`(worker_shutdown_timeout .+;)`", section_of("nginx.md", "Set up"))
+        limit = re.search(r"`(worker_shutdown_timeout .+;)`", section_of("two-machines/", "nginx"))
         main.write_text(f"{limit[1]}\n{main.read_text()}")
         for name, text in zip(("chain", "key"), self.certificate):
             balancer.file(f"/etc/ssl/{name}.pem").write_text(text)

@@ -32,23 +32,23 @@ ARGUMENTS = {"N": "5", "ADDRESS": "127.0.0.1:9", "PATH": "/etc/scrimplb/scrimp.j
 LACKS = re.compile(r"(is|are) (required|needed)|Requires at least")
 SECONDS_MAX = 3
 
+SCRIPTS = "examples/scripts/README.md"
 # Figures of the pages that are constants of the program: page, words, file, constant.
 FIGURES = (
-    ("docs/commands.md", "the last 500 log lines", "admin/views/event_log.h", "events_max"),
     ("docs/commands.md", "16 requests at once", "runtime/http/server.h", "http_connections_max"),
     ("docs/commands.md", "8 KiB header", "runtime/http/server.h", "http_head_bytes_max"),
     ("docs/commands.md", "64 KiB body", "runtime/http/server.h", "http_body_bytes_max"),
     ("docs/commands.md", "4 KiB for actions", "app/api/router.h", "admin_body_bytes_max"),
     ("docs/health.md", "500 requests", "service/upstreams/hold_gate.h", "held_requests_max"),
-    ("docs/seeds.md", "last 64 are used", "seed/document.h", "seeds_max"),
-    ("docs/seeds.md", "128 KiB of standard output", "seed/helper_protocol.h",
+    (SCRIPTS, "last 64 are used", "seed/document.h", "seeds_max"),
+    (SCRIPTS, "128 KiB of standard output", "seed/helper_protocol.h",
      "helper_answer_bytes_max"),
-    ("docs/seeds.md", "16 KiB of standard error", "runtime/host/command.h",
+    (SCRIPTS, "16 KiB of standard error", "runtime/host/command.h",
      "command_output_bytes_max"),
-    ("docs/seeds.md", "up to 4 KiB", "seed/helper_protocol.h", "helper_state_bytes_max"),
-    ("docs/seeds.md", "up to 500 characters", "seed/helper_protocol.h", "helper_error_chars_max"),
-    ("docs/seeds.md", "at most 64 KiB", "seed/document.h", "document_bytes_max"),
-    ("docs/seeds.md", "newest 64 entries", "seed/document.h", "seeds_max"),
+    (SCRIPTS, "up to 4 KiB", "seed/helper_protocol.h", "helper_state_bytes_max"),
+    (SCRIPTS, "up to 500 characters", "seed/helper_protocol.h", "helper_error_chars_max"),
+    (SCRIPTS, "at most 64 KiB", "seed/document.h", "document_bytes_max"),
+    (SCRIPTS, "newest 64 entries", "seed/document.h", "seeds_max"),
     ("docs/seeds.md", "up to 16 providers", "app/config/seeds.cc", "providers_max"),
     ("docs/metrics.md", "at most 600 rows", "admin/views/metrics.h", "metric_rows_max"),
     ("docs/operations.md", "up to 256 lost nodes", "swim/context.cc", "lost_max"),

@@ -81,7 +81,7 @@ class Monitoring(unittest.TestCase):
 
     def test_every_metric_is_documented_and_no_other(self):
         rows = re.findall(r"^\| (`.*?`) \| (counter|gauge|summary) \|",
-                          read(ROOT, "docs", "metrics.md"), re.M)
+                          read(FOLDER, "README.md"), re.M)
         documented = {name: kind for names, kind in rows for name in re.findall(r"`(\w+)`", names)}
         self.assertEqual(documented, self.told())
 

@@ -11,7 +11,7 @@ from harness.setup_case import SetupCase
 from harness.site_case import BACKEND, BALANCER, CONFIGURATION, EXAMPLES, OTHER
 
 SPARE = "10.0.0.8"
-AS_ROOT = "With a node as root"
+BY_HAND = "two-machines/"
 
 
 class OtherProxies(SetupCase):
@@ -69,35 +69,34 @@ class OtherProxies(SetupCase):
         self.wait_served(balancer, 2)
         self.assertEqual(balancer.log().count("Reloading HAProxy"), reloads)
 
-    def add_balancer_as_root(self, page):
+    def add_balancer_as_root(self, proxy):
         """Not started."""
         balancer = self.add_machine(BALANCER)
         self.put_certificate(balancer)
-        settings, = files_of(section_of(page, AS_ROOT))
+        settings, = files_of(section_of(BY_HAND, proxy))
         balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
         self.change(balancer, lambda each: each.update(json.loads(f"{{{settings}}}")))
-        unit, = files_of(section_of("operations.md", "Start and stop"), "ini")
+        unit, = files_of(section_of(BY_HAND, "A node as root"), "ini")
         balancer.file("/etc/systemd/system/scrimplb.service").write_text(unit)
         return balancer
 
     def restart(self, balancer):
-        self.carry_out(command_of("operations.md", "systemctl daemon-reload"), balancer)
+        self.carry_out(command_of("two-machines/", "systemctl daemon-reload"), balancer)
 
     def test_debian_s_haproxy_follows_without_a_reload(self):
-        page = "haproxy.md"
-        balancer = self.add_balancer_as_root(page)
+        balancer = self.add_balancer_as_root("HAProxy")
         balancer.root.run("systemd-tmpfiles", "--create", "haproxy.conf")  # As at a boot.
         balancer.systemctl("start", "haproxy")
-        self.carry_out(command_of("haproxy.md", "mkdir /etc/haproxy/conf.d"), balancer)
-        options, = files_of(section_of(page, AS_ROOT), "ini")
+        self.carry_out(command_of("two-machines/", "mkdir /etc/haproxy/conf.d"), balancer)
+        options, = files_of(section_of(BY_HAND, "HAProxy"), "ini")
         with open(balancer.file("/etc/default/haproxy"), "a", encoding="utf-8") as defaults:
             defaults.write(options)
         self.carry_out(command_of("haproxy.md", "ln -s key.pem"), balancer)
         main = balancer.file("/etc/haproxy/haproxy.cfg")
-        limit = re.search(r"`(hard-stop-after \w+)`", section_of(page, AS_ROOT))[1]
+        limit = re.search(r"`(hard-stop-after \w+)`", section_of(BY_HAND, "HAProxy"))[1]
         main.write_text(main.read_text().replace("global\n", f"global\n    {limit}\n", 1))
         self.restart(balancer)
-        self.carry_out(command_of("haproxy.md", "systemctl restart haproxy"), balancer)
+        self.carry_out(command_of("two-machines/", "systemctl restart haproxy"), balancer)
         self.add_backend(balancer, BACKEND)
         self.wait_served(balancer, 1)
         self.follows_without_a_reload(balancer)
@@ -107,14 +106,14 @@ class OtherProxies(SetupCase):
         folder = balancer.file("/srv/lb")
         (folder / "conf.d").mkdir(parents=True)
         settings = re.search(r"`(stats socket [^`]+)`",
-                             section_of("haproxy.md", "A separate HAProxy"))[1]
+                             section_of(BY_HAND, "A separate HAProxy"))[1]
         (folder / "haproxy.cfg").write_text(f"global\n    {settings}\n")
         for name, text in zip(("chain.pem", "chain.pem.key"), self.certificate):
             (folder / name).write_text(text)
         balancer.root.run("cp", "/etc/scrimplb/keyring.json", "/srv/lb")
         balancer.file("/srv/scrimplb").mkdir()
         balancer.root.run("cp", f"{EXAMPLES}/private-haproxy.json", CONFIGURATION)
-        haproxy = command_of("haproxy.md", "haproxy -W")
+        haproxy = command_of("two-machines/", "haproxy -W")
         balancer.start("sh", "-ec", f"exec {haproxy}")
         balancer.systemctl("stop", "scrimplb")
         balancer.start("scrimplb", "-config-file", CONFIGURATION)
@@ -123,16 +122,16 @@ class OtherProxies(SetupCase):
         self.wait_answered(balancer, "the old shop")
 
     def test_debian_s_caddy(self):
-        balancer = self.add_balancer_as_root("caddy.md")
+        balancer = self.add_balancer_as_root("Caddy")
         balancer.systemctl("start", "caddy")
         self.carry_out(command_of("caddy.md", "chgrp caddy"), balancer)
         self.restart(balancer)
         drop_in = balancer.file("/etc/systemd/system/caddy.service.d/override.conf")
         drop_in.parent.mkdir()
-        drop_in.write_text(files_of(section_of("caddy.md", AS_ROOT), "ini")[0])
+        drop_in.write_text(files_of(section_of(BY_HAND, "Caddy"), "ini")[0])
         self.add_backend(balancer, BACKEND, change=lambda each: each["backend-config"][
             "applications"][0].update(name="web"))
-        look = command_of("caddy.md", "curl localhost:2019")
+        look = command_of("two-machines/", "curl localhost:2019")
         self.wait_for(f'"dial":"{BACKEND}:8080"', lambda: self.carry_out(look, balancer))
         balancer.systemctl("restart", "caddy")
         self.wait_answered(balancer, "the old shop")

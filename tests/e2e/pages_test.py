@@ -110,12 +110,10 @@ class Pages(unittest.TestCase):
         subprocess.run([sys.executable, os.path.join(ROOT, "packaging", "pages", "reference.py"),
                         SCRIMPLB, "--check"], check=True)
         page = pathlib.Path(ROOT, "docs", "commands.md").read_text(encoding="utf-8")
-        self.assertNotRegex(page, r"(?m)^ *- `[^`]*`: *$", "an option has no description")
         internal = re.search(r"internal commands (.*)", page)[1]
         for path, _, _ in self.commands:
             if len(path) == 1 and f"`{path[0]}`" not in internal:
-                section = page.partition(f"\n### {path[0]}\n")[2].partition("\n#")[0]
-                self.assertRegex(section, rf"(?m)^(sudo )?scrimplb {path[0]}\b")
+                self.assertRegex(page, rf"(?m)^\| `{path[0]}\b[^`]*` \| \w")
 
     def test_man_has_nothing_to_say_to_them(self):
         for name in ("scrimplb.1", "scrimp.json.5", "scrimplb-activate.8"):

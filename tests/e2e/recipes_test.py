@@ -255,7 +255,7 @@ class Recipes(SetupCase):
                  "Token": TOKEN})})
             machine.environment = {"AWS_ENDPOINT_URL_S3": store.url,
                                    "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata.url}
-        on_balancer, (join, serve) = blocks_of("unattended.md", "Spot instances from an image")
+        on_balancer, (join, serve) = blocks_of("cloud-init/", "Spot instances from an image")
         self.follow(on_balancer, balancer)
         for backend in backends:  # The second is what an image of the first would be.
             self.run_application(backend)
@@ -263,7 +263,7 @@ class Recipes(SetupCase):
             self.assertIn(BALANCER, self.type(backend, "grep -q my-seeds /etc/scrimplb/scrimp.json"
                                                        " && scrimplb members"))
         self.wait_for("2 of 2 backends", lambda: self.carry_out(
-            command_of("unattended.md", "scrimplb explain shop"), balancer))
+            command_of("cloud-init/", "scrimplb explain shop"), balancer))
         with self.load() as load:
             backends[0].systemctl("stop", "scrimplb", "shop")  # In the order of the unit's Before=.
             self.wait_served(balancer, 1)

@@ -157,7 +157,7 @@ class Installer(InstalledCase):
     def test_signed_checksums_cover_every_file(self) -> None:
         home = tempfile.mkdtemp(dir=self.folder)
         self.addCleanup(run, "gpgconf", "--homedir", home, "--kill", "gpg-agent")
-        for command in commands_of("unattended.md", "Verify a download"):
+        for command in commands_of("packaging/README.md", "Verify a download"):
             subprocess.run(command, shell=True, cwd=self.release, capture_output=True, check=True,
                            env={"PATH": os.environ["PATH"], "GNUPGHOME": home})
         files = {str(path.relative_to(self.release)): path.stat().st_mode

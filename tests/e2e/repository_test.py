@@ -1,4 +1,4 @@
-"""The apt repository of ./dev package, as docs/unattended.md uses it. Real apt installs from a web
+"""The apt repository of ./dev package, as packaging/README.md uses it. Real apt installs from a web
 server on the test's network, which reads paths as S3 does."""
 
 import os
@@ -17,7 +17,7 @@ from harness.process import ROOT
 from harness.root import CommandFailed, run
 
 PAGE_URL = "https://packages.example.com"
-ADD, INSTALL = commands_of("unattended.md", "Use only the apt repository")
+ADD, INSTALL = commands_of("packaging/README.md", "Use only the apt repository")
 NATIVE = run("dpkg", "--print-architecture").strip()
 LATER = "99.0+git1~2"
 

@@ -105,9 +105,10 @@ class Permits(SiteCase):
 class WithoutRoot(SiteCase):
     def test_the_helper_is_set_up_by_hand(self):
         balancer = self.add_bare_machine(BALANCER)
-        useradd = command_of("security.md", "useradd")
-        close = command_of("security.md", "cd /etc/scrimplb")
-        enable = command_of("security.md", "systemctl enable --now")
+        useradd = command_of("two-machines/", "useradd")
+        close = command_of("two-machines/", "cd /etc/scrimplb")
+        enable = command_of("two-machines/",
+                            "systemctl enable --now scrimplb-activate.socket scrimplb.service")
         balancer.root.run("rm", "/etc/nginx/sites-enabled/default")
         balancer.start_nginx()
 
@@ -119,18 +120,18 @@ class WithoutRoot(SiteCase):
                 balancer.file(program).parent.mkdir(exist_ok=True)
                 shutil.copy(os.path.join(os.path.dirname(SCRIMPLB), os.path.basename(program)),
                             balancer.file(program))
-        for command in commands_of("install.md", "Without packages")[:-1]:
+        for command in commands_of("two-machines/", "Without packages")[:-1]:
             self.carry_out(command, balancer)
         shutil.copy(os.path.join(ROOT, "examples", "two-machines", "balancer.json"),
                     balancer.file(CONFIGURATION))
-        settings, = files_of(section_of("security.md", "A node without root"))
+        settings, = files_of(section_of("two-machines/", "The root helper"))
         self.change(balancer, lambda each: each["load-balancer-config"].update(
             json.loads(f"{{{settings}}}")))
         self.carry_out(close, balancer)
         self.carry_out(enable, balancer)
         self.add_backend(balancer, BACKEND)
         self.wait_served(balancer, 1)
-        status = command_of("security.md", "scrimplb activation status")
+        status = command_of("two-machines/", "scrimplb activation status")
         self.assertIn("/etc/nginx/conf.d/scrimplb.conf",
                       balancer.root.run("sh", "-ec", status, user="scrimplb"))
 

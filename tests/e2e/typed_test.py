@@ -14,6 +14,7 @@ from harness.process import ROOT
 
 TESTS = pathlib.Path(ROOT, "tests", "e2e")
 PAGES = ["README.md", "deploy/aws/README.md", "packaging/README.md",
+         "cloud-init/", "containers/", "two-machines/",
          *sorted(path.name for path in pathlib.Path(ROOT, "docs").glob("*.md"))]
 TAKING = ("blocks_of", "command_of", "commands_of")
 

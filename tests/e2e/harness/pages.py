@@ -20,7 +20,10 @@ _BLOCK = r"^ *```(\w*)\n(.*?)^ *```$"
 
 
 def page_of(page):
-    """A README.md is named by its path from the top. All other pages are in docs/."""
+    """A README.md is named by its path from the top. The one of an example is named by its folder,
+    with a final slash. All other pages are in docs/."""
+    if page.endswith("/"):
+        page = f"examples/{page}README.md"
     folder = pathlib.Path(ROOT) if page.endswith("README.md") else pathlib.Path(ROOT, "docs")
     return (folder / page).read_text(encoding="utf-8")
 

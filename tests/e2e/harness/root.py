@@ -21,7 +21,7 @@ _CLONE_NEWNS = 0x00020000
 NOISE = ("dev", "proc", "run", "tmp", "var/cache", "var/log", "var/lib/apt", "var/lib/dpkg",
          "etc/ld.so.cache", "etc/.pwd.lock", "root")
 DEVICES = {"null": 3, "zero": 5, "full": 7, "random": 8, "urandom": 9}
-# And of no use without: the certificate that docs/install.md names.
+# And of no use without: the certificate that examples/two-machines names.
 DEPENDENCIES = ("systemd", "nginx", "libcurl4", "libexpat1", "ssl-cert")
 # What other pages have people install or use.
 NAMED = ("adduser", "caddy", "certbot", "haproxy", "iproute2", "libnginx-mod-stream", "nftables",

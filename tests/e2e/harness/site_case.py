@@ -1,4 +1,4 @@
-"""A balancer and two backends that serve a site as docs/install.md sets it up; most pages begin
+"""A balancer and two backends that serve a site as in examples/two-machines; most pages begin
 there."""
 
 import json
@@ -41,14 +41,14 @@ class SiteCase(InstalledCase):
         return balancer
 
     def two_backends(self):
-        """What install.md leads to, with `shop` on both: balancer and backends."""
+        """What that example leads to, with `shop` on both: balancer and backends."""
         balancer = self.start_balancer(BALANCER, "173.245.48.5")
         backends = [self.add_backend(balancer, address) for address in (BACKEND, OTHER)]
         self.wait_served(balancer, 2)
         return balancer, *backends
 
     def start_balancer(self, *addresses, change=lambda configuration: None):
-        """As install.md has it, but for what `change` makes of the configuration."""
+        """As the example has it, but for what `change` makes of the configuration."""
         balancer = self.add_balancer(*addresses)
         balancer.root.run("cp", f"{EXAMPLES}/two-machines/balancer.json", CONFIGURATION)
         self.change(balancer, change)
