@@ -186,7 +186,7 @@ Result<std::vector<DivertedLog>> ProxyFiles::divert_logs() const {
     if (helper_.empty()) return engine_->divert_logs(paths_, web_.access_log_path);
     const auto answer = ask_helper(helper_, busy_helper_longest, ActivationVerb::Divert, "");
     if (!answer) return tl::unexpected(answer.error());
-    if (answer->files.empty()) return fail(answer->text);
+    if (answer->files.empty() && !answer->text.empty()) return fail(answer->text);
     std::vector<DivertedLog> logs;
     std::string_view paths = answer->text;
     for (std::size_t i = 0; i + 1 < answer->files.size(); i += 2)

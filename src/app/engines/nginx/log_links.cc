@@ -160,7 +160,8 @@ Result<std::vector<DivertedLog>> divert_nginx_logs(const CheckRequest& paths,
                                                    const std::string& access_log) {
     const LogLink requests(paths, proxy::nginx_request_link);
     const LogLink errors(paths, proxy::nginx_error_link);
-    if (requests.spool().empty()) return fail("/run is not a tmpfs");
+    // /run is not a tmpfs. A failure would be retried soon, which wakes the root helper.
+    if (requests.spool().empty()) return std::vector<DivertedLog>();
     const std::string text = read_proxy_file(paths.target).value_or("");
     const proxy::NginxHttp http = proxy::nginx_http_in(text);
     if (!http.links_logs) return fail("nginx's configuration names the log files directly");
