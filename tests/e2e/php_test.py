@@ -202,7 +202,7 @@ class PrivateFiles(PhpCase):
         self.expect(200, *private)
         self.write("app/.htaccess", "RewriteRule ^content/ - [F]\n")
         self.lb.wait_answer(403, path=private[0])
-        self.expect(403, *private, "/content/")
+        self.expect(403, *private, "/content/", "//content/a.png", "/./content/a.png")
         self.expect(200, "/", "/a.css", "/api.php")
         self.lb.node.kill()
         self.expect(200, "/", "/a.css", "/api.php")
@@ -235,7 +235,8 @@ class PrivateFiles(PhpCase):
         self.write("app/data/.htaccess", DENY)
         self.assertIn("Add --php", self.change("serve", WEB, self.root, status=FAILED))
         self.write("app/.htaccess", "AuthType Basic\nRequire valid-user\n")
-        self.assertIn("Add a guard", self.serve(status=FAILED))
+        for flags in ((), ("--deny", OFFICE)):
+            self.assertIn("Add a guard", self.serve(*flags, status=FAILED))
         self.serve("--allow", OFFICE)
         self.build("a.css")
         self.expect(200, "/a.css", source=OFFICE)

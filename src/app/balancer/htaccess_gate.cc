@@ -1,5 +1,6 @@
 #include "app/balancer/htaccess_gate.h"
 
+#include <filesystem>
 #include <utility>
 
 #include "proxy/generator/htaccess_gate.h"
@@ -54,13 +55,15 @@ void HtaccessGate::handle_request(const admin::Request& request,
         const auto found = request.headers.find(std::string(name));
         return found == request.headers.end() ? "" : found->second;
     };
-    const service::RequestedFile file{
+    service::RequestedFile file{
         header(proxy::htaccess_root_header), header(proxy::htaccess_path_header),
         header(proxy::htaccess_prefix_header), header(proxy::htaccess_guard_header) == "1"};
     // Every local user can connect to the socket.
     if (!roots_.contains(file.root) || !file.path.starts_with('/') ||
         file.path.find("/../") != std::string::npos)
         return reply->send({.status = 403});
+    // A rule must see the path that the file system resolves.
+    file.path = std::filesystem::path(file.path).lexically_normal();
     thread_.run([marks = marks_,
                  file] { return Result<Result<std::string>>(tl::in_place, marks->judge(file)); },
                 [this, reply = std::move(reply)](const Result<Result<std::string>>& ended) {

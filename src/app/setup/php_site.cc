@@ -14,7 +14,6 @@
 #include "proxy/generator/htaccess_gate.h"
 #include "runtime/host/own_container.h"
 #include "service/acme/steps.h"
-#include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
 #include "service/application/local.h"
 #include "service/health/fastcgi_check.h"
@@ -148,7 +147,7 @@ Result<void> check_php_site(const service::Application& application,
     if (command.force) return {};
     if (auto checked = check_node_access(root); !checked) return checked;
     const std::string denying = find_denying_htaccess({root, "/index.php"}).value_or("");
-    if (!denying.empty() && !has_guard(options)) {
+    if (!denying.empty() && !proxy::replaces_htaccess_login(options)) {
         return fail(denying +
                     " keeps visitors out of the whole site, but would not apply to index.php. "
                     "Add a guard such as --basic-auth, or remove that rule");

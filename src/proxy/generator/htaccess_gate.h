@@ -12,6 +12,7 @@
 #include <string_view>
 
 #include "proxy/generator/generator.h"
+#include "service/application/access_control.h"
 
 namespace scrimp::proxy {
 
@@ -28,6 +29,11 @@ inline constexpr std::string_view php_public_folder = "/public";
 /// root.
 inline constexpr std::string_view debian_wordpress = "/usr/share/wordpress";
 inline constexpr std::string_view debian_wordpress_data = "/var/lib/wordpress";
+
+/// True if the site has a guard that keeps out an anonymous visitor. A `deny` list does not.
+[[nodiscard]] inline bool replaces_htaccess_login(const service::Options& options) {
+    return has_allow_or_login(options) || has_links(options) || !options.client_ca.empty();
+}
 
 /// The name is as long as "hold.sock", so the path fits too.
 [[nodiscard]] inline std::string htaccess_socket_of(std::string_view hold_socket) {

@@ -16,7 +16,6 @@
 #include "proxy/nginx/hold.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
-#include "service/application/access_control.h"
 #include "service/application/local.h"
 
 namespace scrimp::proxy {
@@ -128,7 +127,7 @@ class PhpWriter {
         write_set_if(text_,
                      fmt::format("-d {}{}$scrimp_root$scrimp_file",
                                  htaccess_marks_of(place_.options.hold_socket),
-                                 htaccess_mark_scope(prefix_, has_guard(options_))),
+                                 htaccess_mark_scope(prefix_, replaces_htaccess_login(options_))),
                      "in_0", "");
     }
 
@@ -193,8 +192,8 @@ class PhpWriter {
         text_.line(fmt::format("proxy_set_header {} $scrimp_root;", htaccess_root_header));
         text_.line(fmt::format("proxy_set_header {} $scrimp_file;", htaccess_path_header));
         text_.line(fmt::format("proxy_set_header {} '{}';", htaccess_prefix_header, prefix_));
-        text_.line(
-            fmt::format("proxy_set_header {} {:d};", htaccess_guard_header, has_guard(options_)));
+        text_.line(fmt::format("proxy_set_header {} {:d};", htaccess_guard_header,
+                               replaces_htaccess_login(options_)));
         text_.line("proxy_set_header Content-Length '';");
         text_.line("proxy_pass_request_headers off;");
         text_.line("proxy_pass_request_body off;");

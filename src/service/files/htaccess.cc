@@ -98,7 +98,7 @@ struct ApacheScope {
         if ((name == "php_flag" || name == "php_value") && first == "engine")
             runs_php = line.has("on") || line.has("1");
         if (name == "sethandler" || (name == "addhandler" && line.has(".php")))
-            runs_php = first.find("php") != std::string::npos || first.starts_with("proxy:");
+            runs_php = apache_matches("php|fcgi|fastcgi|^proxy:", first);
         if (name == "removehandler" && line.has(".php")) runs_php = false;
     }
 
@@ -237,8 +237,8 @@ class HtaccessJudge {
             (redirect && redirect->starts_with('4')))
             return true;
         const std::string target = "/" + rule.word(2) + "/";
-        const bool keeps_path =
-            target.find('$') < target.find('?') || rule.word(1).find("index") != std::string::npos;
+        const bool keeps_path = apache_matches(R"(^/+(%\{[^}]*\}/*)?[$][0-9])", target) == true ||
+                                rule.word(1).find("index") != std::string::npos;
         if (target == "/-/" || is_about_host || (redirect && keeps_path)) return false;
         return target.find("/" + name_ + "/") == std::string::npos &&
                target.find("/" + name_ + "?") == std::string::npos;

@@ -92,13 +92,15 @@ TEST(HtaccessRules, of_the_web_root_allow_the_parts_of_a_page) {
 RewriteRule ^(.*)$ /index.php/$1 [L])",
           R"(RewriteCond %{HTTP_REFERER} !^https://shop\.example/ [NC]
 RewriteRule \.(jpe?g|php)$ - [F])",
-          R"(RewriteRule ^(.*)\.php$ /$1 [R=301,L])", R"(RewriteRule index\.php$ / [R=301,L])"}) {
+          R"(RewriteRule ^(.*)\.php$ /$1 [R=301,L])", R"(RewriteRule index\.php$ / [R=301,L])",
+          "AddHandler fcgid-script .php"}) {
         for (const char* name : {"a.jpg", "index.php"})
             EXPECT_FALSE(htaccess_denies("", name, text)) << text;
     }
-    for (const char* text : {"RewriteRule ^data/(.*) index.php [L]", "RewriteRule ^data/ - [F]",
-                             "RewriteRule ^data/(.*) /login?next=$1 [R]",
-                             "RewriteCond $1 !^images\nRewriteRule ^(.*)$ /index.php/$1 [L]"})
+    for (const char* text :
+         {"RewriteRule ^data/(.*) index.php [L]", "RewriteRule ^data/ - [F]",
+          "RewriteRule ^data/(.*) /login?next=$1 [R]", "RewriteRule ^data/(.*) /gone/$1 [R]",
+          "RewriteCond $1 !^images\nRewriteRule ^(.*)$ /index.php/$1 [L]"})
         EXPECT_TRUE(htaccess_denies("", "a.jpg", text)) << text;
 }
 
