@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 
-from harness import login
+from harness import haproxy, login
 from harness.caddy import CADDY
 from harness.case import WEB
 from harness.client import Client, Response
@@ -184,6 +184,11 @@ class Short(HoldCase):
         self.assertIn("new requests wait for up to 30 s", deploy.output())
         echo.stop()
         bodies: list[Any] = [None, b"order", b"x" * 3_000_000, iter([b"in ", b"chunks"])]
+        expected = ["v2 GET /a?b 0", "v2 POST /a?b 5", "v2 POST /a?b 3000000", "v2 POST /a?b 9"]
+        if ENGINE == "haproxy" and haproxy.version() < (3, 0):  # See docs/haproxy.md.
+            chunked = balancer.get(method="POST", headers=PASSWORD, body=bodies.pop())
+            self.assertEqual(chunked.status, 411)
+            expected.pop()
         held = [self.hold(balancer, WEB, "/a?b", headers=PASSWORD, body=body,
                           method="POST" if body else "GET") for body in bodies]
         self.assertEqual(balancer.get().status, 401)
@@ -197,9 +202,7 @@ class Short(HoldCase):
         self.end_command()
         deploy.wait_output("waiting: web is not healthy")
         echo.start()
-        self.assertEqual([each.result().body for each in held],
-                         ["v2 GET /a?b 0", "v2 POST /a?b 5", "v2 POST /a?b 3000000",
-                          "v2 POST /a?b 9"])
+        self.assertEqual([each.result().body for each in held], expected)
         self.assert_ends(deploy, WELL)
         # Only an HAProxy process that is stopping still asks the gate.
         self.assertEqual([line for line in balancer.proxy.text().splitlines() if "hold.sock" in line

@@ -191,9 +191,10 @@ class OptionReference(TaskCase):
         self.assertEqual(set(examples), set(re.findall(r"(?m)^  --(?:no-)?([\w-]+)", flags)))
         for key, example in examples.items():
             has_target = re.search("--(folder|application-socket|redirect-to)", example)
+            domains = "a.example.com,www.a.example.com" if key == "www" else "a.example.com"
             with self.subTest(key):
                 self.assertIn(f'"{key}"', self.type(
-                    machine, "echo sesame | scrimplb serve a.example.com,www.a.example.com "
+                    machine, f"echo sesame | scrimplb serve {domains} "
                              f"{'' if has_target else 8080} {example} --print"))
 
 

@@ -2,6 +2,7 @@
 through a balancer with our packages, which then serves it. certbot's own configuration file answers
 what it would ask."""
 
+import json
 import unittest
 
 from harness.acme import Pebble
@@ -55,8 +56,9 @@ class TlsPage(SiteCase):
                           "tls-key-location": f"{CERTIFICATE}/privkey.pem"}):
             self.change(self.balancer, lambda each: each["load-balancer-config"].update(settings))
             self.balancer.systemctl("restart", "scrimplb")
-            self.wait_for("for shop.example, www.shop.example",
-                          lambda: self.balancer.root.run("scrimplb", "status"))
+            self.wait_for("['shop.example', 'www.shop.example']", lambda: str(json.loads(
+                self.balancer.root.run("scrimplb", "status", "--format", "json")
+            ).get("certificates")))
             self.wait_for("Pebble", lambda: self.ask("https://www.shop.example/",
                                                      "--insecure --verbose"))
 
