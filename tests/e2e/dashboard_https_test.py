@@ -10,6 +10,7 @@ from harness.browser import DRIVER, Browser
 from harness.forward import Forward
 from harness.https_case import ISSUED, SERVE, SITE, HttpsCase
 from harness.site_case import BACKEND, BALANCER
+from harness.wait import wait_until
 
 OWN = "own.scrimp.test"
 DAYS = """return Object.fromEntries([...document.querySelectorAll(".site")].map(
@@ -50,6 +51,8 @@ class TwoBalancers(HttpsCase):
                 self.browser.wait_text(each.name, "#members")
             for site in (SITE, OWN):
                 self.browser.click(f"Backends of {site}")
+            wait_until(lambda: all(self.browser.run(DAYS).values()), 120,
+                       "both sites show a certificate")
             days = {url: int(re.sub(r"\D", "", text))
                     for url, text in self.browser.run(DAYS).items()}
             self.assertGreater(days[f"https://{SITE}/"], 41)

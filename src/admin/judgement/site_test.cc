@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "admin/judgement/site_problems.h"
 #include "admin/judgement/visitors.h"
 #include "problems/site_kinds.h"
 
@@ -15,6 +16,16 @@ RouteRow shop_route(std::vector<std::string> paths, std::uint16_t port = 443) {
             .domains = {"*.shop.example", "shop.example"},
             .paths = std::move(paths),
             .traffic = proxy::TrafficFigures{.requests = 7}};
+}
+
+TEST(TunnelBackend, is_told_to_open_its_firewall_if_only_the_balancer_times_out) {
+    const auto fix = [](const AppTarget& target) {
+        return health_problem(target, service::Availability::Unavailable, "Target.Timeout").fix;
+    };
+    EXPECT_EQ(fix({.application = "shop", .is_tunnelled = true, .observer = "vps"}),
+              "Allow connections on the interface scrimplb0 in this machine's firewall.");
+    EXPECT_EQ(fix({.machine = "home", .is_tunnelled = true, .observer = "the balancer"}),
+              "Run `scrimplb status` on home to see what blocks the connection.");
 }
 
 TEST(SiteUrl, has_the_scheme_the_port_and_the_path) {
