@@ -1,6 +1,6 @@
 // What the daemon and a helper executable say to each other: one JSON object on the helper's
 // standard input, one on its standard output, then it exits. Whoever speaks it is a provider or a
-// resolver, in any language; docs/seeds.md is this page for people.
+// resolver, in any language; examples/scripts describes it for users.
 //
 //   in   {"version":1,"action":"fetch","name":"s3","config":{…},"state":{…}}
 //        {"version":1,"action":"publish","name":"s3","config":{…},"state":{…},

@@ -1,4 +1,4 @@
-// The metrics of this node for Prometheus: GET /metrics. docs/metrics.md lists them;
+// The metrics of this node for Prometheus: GET /metrics. packaging/monitoring lists them;
 // packaging/monitoring has alerts and a dashboard.
 //
 // Names follow Prometheus' conventions: a prefix, base units, `_total` for counters. Ages are

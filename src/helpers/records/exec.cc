@@ -1,5 +1,5 @@
 // The DNS provider `exec`: the operator's program lists a set, or adds or removes one value, in one
-// run each. docs/dns-providers.md has the protocol. `lexicon` is such a program of ours.
+// run each. examples/scripts has the protocol. `lexicon` is such a program of ours.
 #include <boost/asio/io_context.hpp>
 
 #include "base/quoting.h"

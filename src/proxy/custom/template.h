@@ -42,7 +42,7 @@ inline constexpr std::size_t template_bytes_max = std::size_t{64} << 10;
 /// Returns the reason why no template can serve the application.
 [[nodiscard]] std::optional<std::string> lacks_custom(const service::Application& application);
 
-// The values of a routing table that an operator's template may use (docs/custom.md).
+// The values of a routing table that an operator's template may use (examples/template).
 
 /// `generation`: the value of that name in the template.
 [[nodiscard]] kainjow::mustache::data custom_model(const service::RoutingTable& table,
