@@ -32,7 +32,8 @@ GuardDecision decide_guards(const GuardFacts& facts, const RoutingPolicy& policy
     // Rule 8: if backends disagree, the strictest guard applies.
     if (!facts.backends.empty()) {
         edit(Strictest, [&](Options& options) { merge_guards(options, facts.backends); });
-        if (facts.backends.size() > 1 && refuses_everybody(*decision.options))
+        const auto is_closed = [](const Options* each) { return refuses_everybody(*each); };
+        if (refuses_everybody(*decision.options) && std::ranges::none_of(facts.backends, is_closed))
             decision.reason = NoCommonClient;
     }
 

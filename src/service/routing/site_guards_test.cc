@@ -27,6 +27,17 @@ TEST(SiteGuards, are_the_strictest_of_the_backends) {
     EXPECT_EQ(decision.access, SiteAccess::AllRequests);
 }
 
+TEST(SiteGuards, do_not_conflict_if_a_backend_itself_rejects_everybody) {
+    const Application home = site_allowing("10.0.0.0/8");
+    const Application hotel = site_allowing("192.0.2.0/24");
+    const SharedOptions closed = home.options.edited(refuse_everybody);
+    EXPECT_EQ(decide_guards({home, std::array{&*home.options, &*hotel.options}}, {}).reason,
+              GuardReason::NoCommonClient);
+    const GuardDecision decision = decide_guards({home, std::array{&*home.options, &*closed}}, {});
+    EXPECT_EQ(decision.reason, GuardReason::Strictest);
+    EXPECT_TRUE(refuses_everybody(*decision.options));
+}
+
 TEST(SiteGuards, close_a_site_if_its_template_cannot_reject_all_clients) {
     const Application home = site_allowing("10.0.0.0/8");
     const Application hotel = site_allowing("192.0.2.0/24");
