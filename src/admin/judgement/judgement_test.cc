@@ -6,6 +6,7 @@
 #include "admin/judgement/proxy_problems.h"
 #include "admin/judgement/tunnel.h"
 #include "problems/proxy_kinds.h"
+#include "problems/site_kinds.h"
 
 namespace scrimp::admin {
 namespace {
@@ -60,6 +61,20 @@ TEST(LostGuards, make_the_closed_sites_down_with_one_problem) {
     EXPECT_EQ(headline_of(judgement), "1 of 2 sites up");
     ASSERT_EQ(judgement.problems.size(), 1U);
     EXPECT_EQ(judgement.sites.at(1).problem, judgement.problems[0].problem);
+}
+
+TEST(GuardConflict, is_one_problem_however_the_site_is_spelled) {
+    RoutesView view;
+    RouteRow& route = view.routes.emplace_back();
+    route.application = "shop";
+    route.domains = {"shop.example"};
+    route.upstreams = {{.member_name = "b1"}};
+    route.has_guard_conflict = true;
+    for (const char* site : {"shop.example/a", "http://shop.example", "tcp://shop.example:22"}) {
+        Situation situation{.is_known = true, .alive = 2, .routes = &view, .balancers = 1};
+        situation.reported = {{&problems::option_conflict, site, "It was changed twice."}};
+        EXPECT_EQ(judge_rows(situation).sites.at(0).problem, situation.reported[0]) << site;
+    }
 }
 
 TEST(TwoTargets, are_one_site_on_their_backend) {

@@ -90,7 +90,10 @@ Problem reported_loss_of_guards(const Situation& situation) {
 /// Prefers a report that names the option or the backends.
 Problem guard_conflict_problem(const Situation& situation, const RouteRow& route) {
     for (const Problem& each : situation.reported) {
-        const std::string domain = each.subject.substr(0, each.subject.find_first_of(":/"));
+        std::string_view site = each.subject;
+        if (const auto end = site.find("://"); end != std::string_view::npos)
+            site.remove_prefix(end + 3);
+        const std::string_view domain = site.substr(0, site.find_first_of(":/"));
         if (each.is(problems::option_conflict) && std::ranges::count(route.domains, domain) > 0)
             return each;
     }
