@@ -84,6 +84,24 @@ ProblemSeverity severity_of(SiteState state) {
     return state == SiteState::Degraded ? ProblemSeverity::Warning : ProblemSeverity::Note;
 }
 
+/// Omits a path if the site around it belongs to the same application and is listed too.
+std::vector<std::string> names_in(const std::vector<Site>& sites, SiteState state) {
+    std::set<std::pair<std::string_view, std::string_view>> listed;
+    for (const Site& site : sites) {
+        if (site.state == state) listed.emplace(site.application, site.name);
+    }
+    std::vector<std::string> names;
+    for (const Site& site : sites) {
+        const std::string_view name = site.name;
+        auto end = name.find('/');
+        while (end != std::string_view::npos &&
+               !listed.contains({site.application, name.substr(0, end)}))
+            end = name.find('/', end + 1);
+        if (site.state == state && end == std::string_view::npos) names.push_back(site.name);
+    }
+    return names;
+}
+
 }  // namespace
 
 std::string affected_sites_text(const std::vector<std::string>& names, std::string_view state) {
@@ -96,11 +114,7 @@ std::string affected_sites_text(const std::vector<std::string>& names, std::stri
 std::string ReportedProblem::impact() const {
     std::string text;
     for (const SiteState state : {SiteState::Down, SiteState::Degraded}) {
-        std::vector<std::string> names;
-        for (const Site& site : sites) {
-            if (site.state == state) names.push_back(site.name);
-        }
-        text = join_sentences(text, affected_sites_text(names, name_of(state)));
+        text = join_sentences(text, affected_sites_text(names_in(sites, state), name_of(state)));
     }
     return sites.size() == 1 ? join_sentences(text, sites.front().context) : text;
 }

@@ -34,6 +34,18 @@ TEST(ProblemRegistry, merges_the_sites_of_one_machine_and_takes_their_severity) 
     EXPECT_FALSE(all[1].degrades());
 }
 
+TEST(ProblemRegistry, counts_a_site_and_its_guarded_paths_once) {
+    ProblemRegistry registry;
+    for (const auto& [application, name] :
+         {std::pair("shop", "a/admin"), {"shop", "a"}, {"api", "a/api"}, {"api", "a/api/keys"}}) {
+        registry.report_site({.application = application,
+                              .name = name,
+                              .state = SiteState::Down,
+                              .problem = machine_offline_problem("home")});
+    }
+    EXPECT_EQ(std::move(registry).take().at(0).impact(), "2 sites are down: a, a/api.");
+}
+
 TEST(ProblemRegistry, hides_a_consequence_only_for_the_machine_that_causes_it) {
     ProblemRegistry registry;
     registry.report({&problems::tunnel_silent, "vps1", "Silent."});
