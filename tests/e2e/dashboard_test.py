@@ -250,6 +250,7 @@ class Dashboard(ClusterCase):
         self.open(backend.node)
         self.see("balancer has taken web out of service", "#sites")
         self.see("0 of 1 site up, 1 in maintenance", "h1")
+        self.assertNotIn("In service", self.browser.text())
         self.assert_for_everybody("a long node name")
         ended = scrimplb("maintenance", "off", "--config-file", backend.node.config_path)
         self.assertIn("However, balancer has taken web out of service", ended.stdout)

@@ -99,8 +99,7 @@ function certificateTone(days) {
 function backendFacts(status) {
     const withheld = status.withheld.length;
     return [
-        fact("Applications", status.applications, "announced"),
-        fact("In service", status.applications - withheld, withheld > 0 ? `${withheld} withheld` : "all of them"),
+        fact("Applications", status.applications, withheld > 0 ? `${withheld} withheld` : "announced"),
         memberFact(status),
     ];
 }
