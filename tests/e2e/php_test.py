@@ -212,6 +212,25 @@ class PrivateFiles(PhpCase):
         self.lb.wait_answer(403, path="/a.css")
         self.expect(200, private[0])
 
+    def test_a_site_outlasts_the_node_whatever_another_site_does(self):
+        many = [f"{n}.png" for n in range(4100)]
+        other = self.build("index.php", *many, folder="other")
+        self.build("a.css", "b.css")
+        for folder in ("app", "other"):
+            self.write(f"{folder}/.htaccess", "RewriteRule ^content/ - [F]\n")
+        self.serve()
+        self.serve(site=OTHER, root=other)
+        self.expect(200, "/0.png", domain=OTHER)
+        self.expect(200, "/a.css")
+        self.write("app/.htaccess", "RewriteRule ^b - [F]\n")
+        self.expect(403, "/b.css")
+        crawl = [each.replace(WEB, OTHER) for each in self.curl("/[1-4099].png", "--fail")]
+        subprocess.run(crawl, stdout=subprocess.DEVNULL, check=True)
+        self.expect(200, "/a.css")
+        self.lb.node.kill()
+        self.expect(200, "/a.css")
+        self.expect(200, "/0.png", domain=OTHER)
+
     def test_a_rush_for_new_files_is_served(self):
         self.build(*(f"{n}.png" for n in range(300)))
         self.write("app/.htaccess", 20 * "RewriteRule ^(cache|vendor)/.*[.](json|lock)$ - [F]\n")

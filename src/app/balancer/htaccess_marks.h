@@ -18,16 +18,21 @@ class HtaccessMarks {
 
     /// Returns the path of the .htaccess file that denies access, or an empty string.
     [[nodiscard]] Result<std::string> judge(const service::RequestedFile& file);
-    /// Removes all marks if a file on which they depend has changed. Returns true if any remain.
+    /// Removes the marks of each web root whose .htaccess has changed. Returns true if any remain.
     bool refresh();
     void clear();
 
   private:
-    void mark(const service::RequestedFile& file);
+    struct Root {
+        std::string rules;  ///< The .htaccess on which its marks depend.
+        std::size_t directories = 0;
+    };
+
+    void mark(const service::RequestedFile& file, Root& root) const;
+    void remove_marks(const std::string& root) const;
 
     std::string folder_;
-    std::map<std::string, std::string> rules_;  ///< The .htaccess of each web root with marks.
-    std::size_t directories_ = 0;
+    std::map<std::string, Root> roots_;
 };
 
 }  // namespace scrimp::app

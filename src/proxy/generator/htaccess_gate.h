@@ -44,7 +44,7 @@ inline constexpr std::string_view debian_wordpress_data = "/var/lib/wordpress";
     return htaccess_socket_of(hold_socket) + ".allowed";
 }
 
-/// A mark is a directory. Its path is that of the marks, then this, then the file's absolute path.
+/// A mark is a directory. Its path is that of the marks, the web root, this, and the file's path.
 [[nodiscard]] inline std::string htaccess_mark_scope(std::string_view prefix, bool is_guarded) {
     return (is_guarded ? "/guarded-" : "/public-") + fingerprint(prefix);
 }

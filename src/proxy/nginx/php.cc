@@ -125,7 +125,7 @@ class PhpWriter {
         text_.line(fmt::format("if ($scrimp_file ~ \"{}\") {{ }}", pattern));
         if (place_.options.hold_socket.empty()) return;
         write_set_if(text_,
-                     fmt::format("-d {}{}$scrimp_root$scrimp_file",
+                     fmt::format("-d {}$scrimp_root{}$scrimp_file",
                                  htaccess_marks_of(place_.options.hold_socket),
                                  htaccess_mark_scope(prefix_, replaces_htaccess_login(options_))),
                      "in_0", "");
