@@ -191,6 +191,7 @@ std::string site_text(const Application& application, const std::string& domain,
     Site site{.domains = {domain}, .port = application.listen_port};
     if (is_stream(application.protocol)) {
         site.scheme = application.protocol == Protocol::Udp ? Scheme::Udp : Scheme::Tcp;
+        if (is_tls_stream(application)) site.scheme = Scheme::Tls;
         return site.text();
     }
     if (is_plain(application, standard_http_port)) site.scheme = Scheme::Http;
