@@ -58,12 +58,14 @@ struct RequestTally {
     std::size_t long_lived = 0;
     std::set<std::string> unserved{};  ///< Applications without another backend.
     bool can_hold = false;             ///< A deployment holds the requests of one of them.
+    bool goes_on = false;              ///< An application has another backend or a standby.
 };
 
 RequestTally tally_requests(const Deployment::Round& round) {
     RequestTally tally;
     for_each_report(round, [&](const std::string&, const ApplicationReport& each) {
         if (each.others_serving == 0) tally.unserved.insert(each.name);
+        tally.goes_on = tally.goes_on || each.others > 0 || !each.other_machines.empty();
         tally.can_hold = tally.can_hold || (each.can_hold && each.others_serving == 0);
         tally.running +=
             each.connections - std::min(each.long_lived + each.undecided, each.connections);
@@ -336,7 +338,12 @@ void Deployment::await_requests(Instant now, const Round& round) {
         busy_at_ = now;
         return report("waiting: " + (awaited.empty() ? undecided : awaited));
     }
-    if (awaited.empty() && now - busy_at_ < requests_quiet) return;
+    // A forced drain of the last backend turns every visitor away, so it does not await late ones.
+    const bool ends_site = goal_ == Goal::Drain && on_timeout_ == OnTimeout::GoOn && !tally.goes_on;
+    if (awaited.empty() && !ends_site && now - busy_at_ < requests_quiet) {
+        ask_at_ = std::min(ask_at_, busy_at_ + requests_quiet);
+        return;
+    }
     if (!awaited.empty() && on_timeout_ != OnTimeout::GoOn)
         return fail_on_requests(awaited, longest);
 

@@ -58,6 +58,7 @@ class Fleet : public testing::Test {
     Duration start_time = 12s;
     bool second_is_silent = false;
     bool can_hold = false;
+    std::set<std::string> standbys;
     std::string closed_socket;
     std::size_t connections = 0;
     std::size_t undecided = 0;
@@ -74,6 +75,7 @@ class Fleet : public testing::Test {
         ApplicationReport shop{"shop", is_serving, is_serving, machines.size() - 1,
                                serving() - (is_serving ? 1 : 0)};
         shop.can_hold = can_hold;
+        shop.other_machines = standbys;
         shop.connections = connections;
         shop.undecided = undecided;
         shop.long_lived = long_lived;
@@ -258,6 +260,24 @@ TEST_F(Fleet, the_quiet_second_begins_when_the_proxy_serves_the_drain) {
     EXPECT_FALSE(machines[0].has_run);
     run(1s);
     EXPECT_TRUE(machines[0].has_run);
+}
+
+TEST_F(Fleet, only_a_forced_drain_of_the_last_backend_skips_the_quiet_second) {
+    const auto ends_at_once = [this](std::size_t count, OnTimeout on_timeout) {
+        machines.clear();
+        begin(1, Deployment::Goal::Drain, on_timeout);
+        begin(count - 1, Deployment::Goal::Undrain);
+        run(950ms);
+        const bool has_ended = machines[0].end.has_value();
+        run(5s);
+        EXPECT_TRUE(machines[0].end && machines[0].end->is_success);
+        return has_ended;
+    };
+    EXPECT_TRUE(ends_at_once(1, OnTimeout::GoOn));
+    EXPECT_FALSE(ends_at_once(1, OnTimeout::EndDrain));
+    EXPECT_FALSE(ends_at_once(2, OnTimeout::GoOn));
+    standbys = {"spare"};
+    EXPECT_FALSE(ends_at_once(1, OnTimeout::GoOn));
 }
 
 TEST_F(Fleet, traffic_counts_only_once_the_announcement_is_served) {
