@@ -95,6 +95,30 @@ class Events(UptimeCase):
         self.assertIn("starts as", recent.stdout)
 
 
+class Outage(UptimeCase):
+    def wait_down_for(self, seconds):
+        wait_until(lambda: self.total()["down_seconds"] >= seconds, PATIENCE + seconds,
+                   "the outage is recorded", 1)
+
+    def test_it_stays_one_outage_across_a_crash_and_a_restart(self):
+        self.b1.server.stop()
+        self.wait_down_for(25)
+        self.lb.node.kill()
+        self.lb.start()
+        # A young outage is stored every ten seconds.
+        wait_until(self.total, PATIENCE, "the history is read")
+        self.assertGreaterEqual(self.total()["down_seconds"], 14)
+        self.lb.node.stop()
+        self.lb.start()
+        self.wait_down_for(self.total().get("down_seconds", 25) + 3)
+        down = self.total()["down_seconds"]
+        self.b1.server.start()
+        wait_until(lambda: "was down for" in self.lb.must("events", "--since", "2d"), PATIENCE,
+                   "the outage ends", 1)
+        self.assertEqual(self.lb.must("events", "--since", "2d").count("down for"), 1)
+        self.assertGreaterEqual(self.total()["down_seconds"], down)
+
+
 class UnmanagedProxy(UptimeCase):
     def test_its_sites_are_down_only_while_nothing_listens(self):
         self.lb.node.stop()
