@@ -2,6 +2,7 @@
 
 import contextlib
 import ssl
+import time
 from collections.abc import Iterator
 
 from ..fleet import ENGINE
@@ -13,6 +14,8 @@ from ..wait import wait_until
 from .events import Stage, event
 
 TROUBLE_SECONDS = 6
+CACHE_PAUSE_SECONDS = 2
+"""The node checks the disk twice a second, and nginx remembers the result for a second."""
 PHONES = SCRIPTS = 30
 PROXY_MEGABYTES_MAX = 300
 """A machine with 512 MB has this much for the proxy."""
@@ -79,11 +82,16 @@ def crawled_neighbour_has_no_backend(stage: Stage) -> None:
 
 @event
 def neighbour_fills_the_disk(stage: Stage) -> None:
-    """PHP needs the disk for a large request body."""
+    """PHP needs the disk for a large request body. The disk loses all its space at once, so nginx
+    also aborts the responses that it stores until the cache pauses (docs/cache.md)."""
     php_sites = stage.sites(lambda feature: "php" in feature.options)
     stage.judge.allow_failures(
         lambda visit: visit.visitor.site in php_sites and visit.visitor.form_bytes > 0)
+    cached_sites = stage.sites(lambda feature: "cache" in feature.options)
     stage.world.balancer.fill_disk()
+    paused_by = time.monotonic() + CACHE_PAUSE_SECONDS
+    stage.judge.allow_failures(lambda visit: visit.visitor.site in cached_sites
+                               and visit.visitor.is_anonymous and visit.start < paused_by)
     _watch_visits(stage)
     stage.world.balancer.free_disk()
 
