@@ -8,6 +8,7 @@
 #include "base/sorted.h"
 #include "service/application/access_control.h"
 #include "service/application/folder_prefix.h"
+#include "service/application/metadata.h"
 #include "service/application/page_path.h"
 #include "service/application/single_option.h"
 #include "service/table/places.h"
