@@ -28,9 +28,9 @@ void write_gzip(Text& text, const RenderOptions& options) {
     text.line("gzip on;");
     // Pages are a fifth smaller than at nginx's default level 1. Higher levels gain little more.
     text.line("gzip_comp_level 4;");
-    // These save over 170 kB for each response to a slow client, and make it up to 1 % larger. A
+    // These save over 200 kB for each response to a slow client, and make it up to 1 % larger. A
     // smaller gzip_window would make pages 6 % larger.
-    text.line("gzip_hash 32k;");
+    text.line("gzip_hash 16k;");
     text.line("gzip_buffers 2 8k;");
     // The site's own server adds that header. nginx before 1.23 reads only the first one.
     text.line(options.is_cache_origin ? "gzip_vary off;" : "gzip_vary on;");

@@ -22,7 +22,7 @@ namespace {
 /// nginx's own default.
 constexpr std::size_t built_in_connections = 512;
 
-/// A compressed response that a slow client reads over HTTP/2 needs between 190 and 270 kB.
+/// A compressed response that a slow client reads over HTTP/2 needs between 160 and 240 kB.
 constexpr std::uint64_t slow_response_bytes = 224 << 10;
 
 std::uint32_t capacity_of_connections(const NginxLimits& limits) {
