@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "admin/reach/closed_ports.h"
 #include "admin/reach/open_ports.h"

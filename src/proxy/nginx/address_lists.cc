@@ -1,5 +1,7 @@
 #include "proxy/nginx/address_lists.h"
 
+#include <fmt/format.h>
+
 #include "proxy/nginx/blocking.h"
 #include "proxy/nginx/links.h"
 #include "proxy/nginx/variables.h"
