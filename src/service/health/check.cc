@@ -130,12 +130,12 @@ std::optional<CheckOutcome> judge_check_answer(const Check& check, std::string_v
         outcome = judge_grpc_health(received);
     } else if (check.script.empty()) {
         outcome = judge_http(check, received);
+        if (outcome) outcome->has_early_hints = received.starts_with("HTTP/1.1 103");
     } else {
         const Result<std::string> head = fastcgi_response_head(check, received);
         outcome = head ? judge_http(check, *head) : mismatch(head.error().message);
     }
     if (!outcome && received.size() >= check_answer_bytes_max) return mismatch("it does not end");
-    if (outcome) outcome->has_early_hints = received.starts_with("HTTP/1.1 103");
     return outcome;
 }
 
