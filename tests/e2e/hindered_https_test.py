@@ -113,7 +113,7 @@ class Story(HttpsCase):
         self.type(balancer, serve)
         self.wait_renewed(before)
 
-    def show_two_values(self, balancer: InstalledMachine) -> None:
+    def show_values(self, balancer: InstalledMachine, values: int) -> None:
         """As name servers that are late, of a provider with one value."""
         calls = balancer.file(CALLS)
 
@@ -130,12 +130,12 @@ class Story(HttpsCase):
                     balancer.root.try_run("scrimplb", "status").stdout, balancer.log(),
                     self.pebble.log()[-4000:]]))
 
-        for count in (1, 3):
+        for count in range(1, 2 * values, 2):
             wait_for_writes(count)
             self.knot.update(f"delete {CHALLENGE}. TXT",
                              f'add {CHALLENGE}. 1 TXT "{writes()[-1]["value"]}"')
-        wait_for_writes(4)
-        self.assertEqual([each["action"] for each in writes()], ["add", "remove"] * 2)
+        wait_for_writes(2 * values)
+        self.assertEqual([each["action"] for each in writes()], ["add", "remove"] * values)
         calls.write_text("")
 
     def with_slow_name_servers_and_one_value(self, balancer: InstalledMachine) -> None:
@@ -145,11 +145,14 @@ class Story(HttpsCase):
                       self.type(balancer, f"scrimplb serve '*.{DUCK}' 8080 {flags}"))
         self.assertIn("is queued behind the TXT record of another",
                       self.type(balancer, f"scrimplb serve {DUCK} 8080 {flags}"))
-        self.show_two_values(balancer)
+        self.show_values(balancer, 2)
         for site in (DUCK, f"a.{DUCK}"):
             self.wait_for("the shop", lambda site=site: self.visit_trusting(balancer, site))
+        logged = len(self.pebble.log())
         before = self.begin_renewal(balancer, DUCK, f"a.{DUCK}")
-        self.show_two_values(balancer)
+        # Pebble reuses one in a hundred valid authorizations, even with PEBBLE_AUTHZREUSE=0.
+        wait_until(lambda: self.pebble.log()[logged:].count("Added order") == 2, 120, "two orders")
+        self.show_values(balancer, self.pebble.log()[logged:].count("authorizations in the db"))
         self.wait_renewed(before)
         self.assertEqual(len(self.front.orders), 4)
 
