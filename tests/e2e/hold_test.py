@@ -209,6 +209,24 @@ class Short(HoldCase):
                           and "hold.sock.closing" not in line
                           and not line.endswith(" unless FALSE || !{ stopping }")], [])
 
+    def test_all_sites_of_the_target_wait(self) -> None:
+        domains = {name: f"{name}.scrimp.test" for name in ("a", "b", "c")}
+        balancer, echo = self.one_machine(*(site(name, domain, application_host="127.0.0.1")
+                                            for name, domain in domains.items()))
+        wait_until(lambda: all(self.row(balancer, name)["state"] == "healthy" for name in domains)
+                   and balancer.node.is_rolled_out(), PATIENCE, "the proxy serves all sites")
+        deploy = self.deploy(balancer)
+        echo.stop()
+        if ENGINE == "nginx":  # Three of them share a server block.
+            wait_until(lambda: balancer.proxy.text().count("hold.sock:$scrimp_at_") == 1, PATIENCE,
+                       "one location holds them")
+        held = [self.hold(balancer, domain, f"/{name}") for name, domain in domains.items()]
+        self.end_command()
+        echo.start()
+        self.assertEqual([each.result().body for each in held],
+                         [f"v2 GET /{name} 0" for name in domains])
+        self.assert_ends(deploy, WELL)
+
     def test_an_application_that_never_comes_back_gives_the_error_page(self) -> None:
         balancer, echo = self.one_machine()
         deploy = self.deploy(balancer, "--timeout", "3s")

@@ -57,7 +57,7 @@ void write_hold_subrequest(Text& text, const NginxPlace& place) {
     if (!place.route.is_held && !queues)
         write_login_exemptions(text, *place.application.options, place.exemption);
     text.line(fmt::format("proxy_pass http://unix:{}:{};", place.options.hold_socket,
-                          holds ? hold_path(place.route) : "/"));
+                          holds ? place.values.refer_to(hold_path(place.route)) : "/"));
     const Duration timeout = queues ? slot_gate_timeout : gate_timeout;
     write_gate_settings(text, queues, holds ? hold_response_timeout : timeout, no_gate);
     if (queues) {
