@@ -25,8 +25,9 @@ class Addresses:
 
     def __init__(self):
         pid = os.getpid()
-        # 64 and above: clear of 127.0.0.1 and of addresses people type.
-        self._block = f"127.{64 + (pid >> 8) % 128}.{pid % 256}"
+        # These avoid 127.0.0.1, addresses that people type, and the proxy's own 127.83 to 127.86.
+        networks = [*range(64, 83), *range(87, 196)]
+        self._block = f"127.{networks[(pid >> 8) % len(networks)]}.{pid % 256}"
         self._next = 1
 
     def take(self):
