@@ -156,7 +156,8 @@ void BanDriver::handle_listing(const admin::Request& request, const Reply& reply
 }
 
 void BanDriver::handle_command(const admin::Request& request, const Reply& reply, bool lifts) {
-    service::BanRequest change{.lifts = lifts, .at = runtime::unix_seconds()};
+    service::BanRequest change{.lifts = lifts,
+                               .at = runtime::unix_time() / std::chrono::milliseconds{1}};
     const auto read_fields = [&change](Fields& fields) {
         change.networks = fields.texts("addresses").value_or(std::vector<std::string>());
         if (change.networks.empty())

@@ -99,7 +99,7 @@ void visit_fields(StructFields& json, BanRequest& request) {
     json.unless_empty("lifts", request.lifts);
     json.unless_empty("seconds", request.seconds);
     json.required("at", request.at);
-    json.check(request.at <= ban_time_max &&
+    json.check(request.at / ban_versions_per_second <= ban_time_max &&
                request.seconds <= ban_duration_max / std::chrono::seconds{1});
 }
 
@@ -151,7 +151,7 @@ Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
     for (const Network& each : networks) {
         const auto known = entries_.find(each);
         const std::int64_t next = known == entries_.end() ? 0 : known->second.ban.version + 1;
-        store({each, request.lifts, expires, std::max(next, request.at * ban_versions_per_second)});
+        store({each, request.lifts, expires, std::max(next, request.at)});
     }
     prune(now);
     const std::string subject = networks.size() == 1 ? banned_text(networks.front()) + " is"

@@ -55,7 +55,7 @@ struct BanRequest {
     std::vector<std::string> networks{};
     bool lifts = false;
     std::int64_t seconds = 0;  ///< Zero means until `unban`.
-    /// The time of the command in Unix seconds, so that all balancers give it the same version.
+    /// The time of the command in Unix milliseconds, which becomes the version on all balancers.
     std::int64_t at = 0;
 };
 void visit_fields(StructFields& json, BanRequest& request);

@@ -15,7 +15,7 @@ constexpr std::int64_t ban_day = 86'400;
 constexpr std::int64_t first_ban_at = 1'800'000'000;
 
 Result<std::string> run_ban(BanList& list, std::int64_t now, BanRequest request) {
-    request.at = now;
+    request.at += now * 1000;
     const std::vector<ProtectedNetwork> proxies{{*parse_network("192.0.2.0/24"), "a proxy"}};
     return list.change(now, request, proxies);
 }
@@ -53,6 +53,18 @@ TEST(BanList, a_stale_peer_does_not_bring_back_a_lifted_ban) {
     EXPECT_TRUE(stale.in_force(later).empty());
     list.merge(later + (20 * ban_day), {});
     EXPECT_TRUE(list.changed_after(0).empty());
+}
+
+TEST(BanList, lifts_a_ban_in_the_same_second_although_a_peer_has_stored_it_twice) {
+    BanList list;
+    BanList peer;
+    const BanRequest ban{.networks = {"203.0.113.7"}, .at = 80};
+    ASSERT_TRUE(run_ban(list, first_ban_at, ban));
+    peer.merge(first_ban_at, list.changed_after(0));
+    ASSERT_TRUE(run_ban(peer, first_ban_at, ban));
+    ASSERT_TRUE(run_ban(list, first_ban_at, {.networks = ban.networks, .lifts = true, .at = 980}));
+    list.merge(first_ban_at, peer.changed_after(0));
+    EXPECT_TRUE(list.in_force(first_ban_at).empty());
 }
 
 TEST(BanList, is_limited_and_makes_room_by_dropping_ended_bans) {
