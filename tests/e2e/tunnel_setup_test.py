@@ -1,11 +1,13 @@
 """docs/tunnel.md, in clusters that have a private network too. tunnel_test.py has the rest, under
 systemd."""
 
+import concurrent.futures
 import json
 import select
 import shutil
 import socket
 import ssl
+import struct
 import threading
 import unittest
 
@@ -21,6 +23,7 @@ from harness.setup_case import at_terminal
 from harness.site_case import BALANCER, CONFIGURATION, DOMAIN
 
 PHOTOS = "photos.example.com"
+RESET = struct.pack("ii", 1, 0)
 
 
 class TunnelCase(HomesCase):
@@ -77,6 +80,20 @@ class Short(TunnelCase):
         self.assertIn("is revoked", self.type(vps, revoke))
         self.assertNotIn("the photos", self.visit(VPS, PHOTOS))
         self.assertEqual(self.type(vps, "wg show scrimplb0 peers"), "")
+
+    def test_setup_waits_while_an_outgoing_connection_holds_the_port(self) -> None:
+        vps = self.set_up_balancer(VPS)
+        with vps.network.enter():
+            server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+            held = socket.create_connection(server.getsockname(), source_address=("", 51820))
+        self.enterContext(held).setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, RESET)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            setup = pool.submit(self.type, vps, "scrimplb setup balancer --tunnel")
+            self.wait_for("[port-in-use]", lambda: vps.try_run("scrimplb status").stdout)
+            held.close()
+            self.assertIn(f"is up at {VPS}:51820", setup.result())
+        self.add_served_home(vps)
+        self.assertIn("the photos", self.visit(VPS, PHOTOS))
 
     def test_a_dry_run_and_a_failed_installation_leave_no_peer(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")

@@ -11,6 +11,7 @@
 #include "app/state/tunnel_file.h"
 #include "base/strings.h"
 #include "plan/setup/handshakes.h"
+#include "problems/proxy_kinds.h"
 #include "runtime/host/command.h"
 #include "runtime/host/files.h"
 #include "runtime/host/own_container.h"
@@ -56,6 +57,17 @@ Result<std::string> check_handshakes(const plan::TunnelPlan& plan, const NodeCli
     const auto view = node.view<admin::MembersAnswer>("/v1/members");
     if (!view) return tl::unexpected(view.error());
     return plan::check_tunnel_handshakes(plan, *tunnel, view->members);
+}
+
+/// A closed connection keeps its port for a minute.
+Result<void> await_tunnel_port(const NodeClient& node, CommandOptions command) {
+    command.timeout += std::chrono::minutes{1};
+    return command.retry([&node] {
+        return tunnel_of(node).and_then([](const admin::TunnelStatus& tunnel) {
+            return tunnel.problem.is(problems::port_in_use) ? fail(tunnel.problem.text())
+                                                            : Result<void>();
+        });
+    });
 }
 
 }  // namespace
@@ -105,6 +117,7 @@ Result<void> await_tunnel(const NodeClient& node, const CommandOptions& command)
         if (!tunnel.endpoint.empty()) return {};
         return fail(admin::silent_peer_problem(tunnel, tunnel.peers.front()).text());
     });
+    if (works && tunnel.problem.is(problems::port_in_use)) works = await_tunnel_port(node, command);
     if (!works) return works;
     const auto endpoint = parse_endpoint(tunnel.endpoint);
     command.report("tunnel", endpoint

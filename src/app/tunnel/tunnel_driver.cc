@@ -4,8 +4,11 @@
 #include <map>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "app/config/layout.h"
 #include "app/state/state_files.h"
+#include "problems/proxy_kinds.h"
 #include "runtime/host/log.h"
 #include "runtime/host/retried_writes.h"
 #include "runtime/host/state_layout.h"
@@ -25,6 +28,7 @@ constexpr Duration fetch_interval = std::chrono::minutes{1};
 constexpr Duration fetch_retry = std::chrono::seconds{10};
 /// An answer that is under way may be from before the change.
 constexpr Duration fetch_again = std::chrono::seconds{1};
+constexpr Duration listen_retry = std::chrono::seconds{1};
 
 /// The call by which a balancer says that the balancers have changed.
 constexpr const char* peers_topic = "tunnel-peers";
@@ -37,10 +41,9 @@ Result<std::unique_ptr<TunnelDriver>> TunnelDriver::open(boost::asio::io_context
     if (!stored) return tl::unexpected(stored.error());
     std::unique_ptr<TunnelDriver> driver(new TunnelDriver(loop, parts, *std::move(stored)));
     const TunnelSettings& tunnel = driver->settings_;
-    Result<void> listens = parts.gossip.listen_also(tunnel.address(), tunnel.network);
-    if (listens && tunnel.endpoint)
-        listens = driver->server_.listen(Endpoint{.port = tunnel.endpoint->port});
-    return listens.map([&driver] { return std::move(driver); });
+    return parts.gossip.listen_also(tunnel.address(), tunnel.network).map([&driver] {
+        return std::move(driver);
+    });
 }
 
 TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, StoredTunnel stored)
@@ -56,6 +59,7 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
       given_ports_(std::move(stored.ports)),
       server_(loop),
       helper_(loop, packaged::tunnel_socket, [this] { handle_report(); }),
+      listen_timer_(loop, [this](Instant) { listen(); }),
       fetch_timer_(loop, [this](Instant) { fetch_peers(); }),
       retired_timer_(loop, [this](Instant now) {
           retired_.expire(now);
@@ -64,6 +68,7 @@ TunnelDriver::TunnelDriver(boost::asio::io_context& loop, const Parts& parts, St
       }) {
     finder_.set_peers(peers_.others());
     update_aliases();
+    if (settings_.endpoint) listen();
     parts_.calls.serve(peers_topic,
                        [this](const auto&, const auto&, const auto&) { fetch_peers(); });
 }
@@ -82,6 +87,23 @@ void TunnelDriver::begin(const Endpoint& announced) {
     take({});
     apply();
     helper_.confirm([this](const std::string&) { fetch_peers(); });
+}
+
+/// The default port is in the ephemeral range, so an outgoing connection may hold it for a while.
+/// WireGuard uses UDP and is not affected.
+void TunnelDriver::listen() {
+    const std::uint16_t port = settings_.endpoint->port;
+    const Result<void> listens = server_.listen(Endpoint{.port = port});
+    listen_problem_ = {};
+    if (listens) return;
+    listen_problem_ = {
+        &problems::port_in_use, own_.name,
+        fmt::format("No machine can join the tunnel, because {} {}.", own_.name,
+                    listens.error().message),
+        fmt::format("An outgoing connection may hold that port until a minute after its end. If "
+                    "`ss -tlnp sport = :{}` shows a program, stop it.",
+                    port)};
+    listen_timer_.arm(runtime::now() + listen_retry);
 }
 
 void TunnelDriver::handle_event(const swim::MemberEvent& event) {
@@ -326,6 +348,7 @@ admin::TunnelStatus TunnelDriver::status(
                                .endpoint = text(settings_.endpoint),
                                .mtu = settings_.mtu,
                                .problem = helper_.report().problem};
+    if (!status.problem) status.problem = listen_problem_;
     std::map<std::string, service::PeerReport> reports;
     for (const service::PeerReport& each : helper_.report().peers) reports[each.key] = each;
     const std::vector<TunnelPeer> peers = peers_.others();

@@ -20,6 +20,7 @@
 #include "app/config/reload.h"
 #include "app/state/tunnel_file.h"
 #include "app/tunnel/helper_client.h"
+#include "problems/problem.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/gossip/gossip_driver.h"
 #include "runtime/host/file_thread.h"
@@ -85,6 +86,7 @@ class TunnelDriver {
     [[nodiscard]] const wire::Keyring& keys() const;
     [[nodiscard]] std::vector<service::TunnelPeer> balancers() const;
     [[nodiscard]] Bytes answer(const Endpoint& from, ByteView request);
+    void listen();
     void fetch_peers();
     void exchange(const service::TunnelPeer& balancer,
                   const std::optional<service::TunnelPeer>& news, const Exchanged& done);
@@ -113,6 +115,8 @@ class TunnelDriver {
     runtime::SideProtocol invitations_;
     runtime::RequestServer server_;
     TunnelHelperClient helper_;
+    Problem listen_problem_;
+    runtime::DeadlineTimer listen_timer_;
     runtime::DeadlineTimer fetch_timer_;
     runtime::DeadlineTimer retired_timer_;
 };

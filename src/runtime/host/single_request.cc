@@ -113,6 +113,8 @@ Result<void> RequestServer::listen(const RequestPlace& at) {
     if (!error) acceptor_.bind(place, error);
     if (!error) acceptor_.listen(boost::asio::socket_base::max_listen_connections, error);
     if (!error) return {};
+    SocketError ignored;
+    acceptor_.close(ignored);
     return fail("cannot listen on " +
                 (address != nullptr ? "TCP " + address->text() : std::get<std::string>(at)) + ": " +
                 error.message());

@@ -50,8 +50,9 @@ class RequestServer {
     explicit RequestServer(boost::asio::io_context& loop);
 
     /// An unspecified address stands for all of both families. A file at a path is replaced.
+    /// After a failure, it can be called again.
     [[nodiscard]] Result<void> listen(const RequestPlace& at);
-    /// Call once, after listen(). Clients wait until then.
+    /// Call once. Clients wait until then, and are served once listen() has succeeded.
     void serve(Protocol protocol);
 
   private:
