@@ -150,8 +150,14 @@ Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
     const std::int64_t expires = request.seconds == 0 ? 0 : now + request.seconds;
     for (const Network& each : networks) {
         const auto known = entries_.find(each);
-        const std::int64_t next = known == entries_.end() ? 0 : known->second.ban.version + 1;
-        store({each, request.lifts, expires, std::max(next, request.at)});
+        Ban ban{each, request.lifts, expires, request.at};
+        if (known != entries_.end()) {
+            // A peer's record of this command may have arrived before the command itself.
+            const Ban& before = known->second.ban;
+            if (before.version == ban.version && before.is_lifted == ban.is_lifted) continue;
+            ban.version = std::max(ban.version, before.version + 1);
+        }
+        store(ban);
     }
     prune(now);
     const std::string subject = networks.size() == 1 ? banned_text(networks.front()) + " is"

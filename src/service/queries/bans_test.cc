@@ -67,6 +67,19 @@ TEST(BanList, lifts_a_ban_in_the_same_second_although_a_peer_has_stored_it_twice
     EXPECT_TRUE(list.in_force(first_ban_at).empty());
 }
 
+TEST(BanList, stores_a_command_once_although_a_peer_has_sent_its_record) {
+    BanList list;
+    BanList peer;
+    const BanRequest ban{.networks = {"203.0.113.7"}};
+    ASSERT_TRUE(run_ban(list, first_ban_at, ban));
+    peer.merge(first_ban_at, list.changed_after(0));
+    ASSERT_TRUE(run_ban(peer, first_ban_at, ban));
+    // The peer is offline, and the clock of the machine that runs `unban` is behind.
+    ASSERT_TRUE(run_ban(list, first_ban_at - 60, {.networks = ban.networks, .lifts = true}));
+    list.merge(first_ban_at, peer.changed_after(0));
+    EXPECT_TRUE(list.in_force(first_ban_at).empty());
+}
+
 TEST(BanList, is_limited_and_makes_room_by_dropping_ended_bans) {
     BanList list;
     for (std::int64_t day = 0; day < 3; ++day) {
