@@ -100,6 +100,7 @@ void DomainWatch::handle_lookup(Instant now, const service::Lookup& lookup,
     if (has_changed) state.stray = state.unchecked = {};
     state.is_resolved = true;
     state.is_own = is_own;
+    state.is_unconfirmed = !lookup.is_published.has_value() && service::is_public_name(lookup.name);
     if (is_own || !exists) {
         state.leads_here = is_own;
         state.failures = 0;
@@ -220,6 +221,8 @@ CheckResult DomainWatch::result() const {
     for (const auto& [domain, state] : domains_) {
         if (const Problem found = problem(domain)) return {"dns", Verdict::Problem, found.cause};
         if (error.empty()) error = *state.error;
+        if (error.empty() && state.is_unconfirmed)
+            error = "this machine cannot query the name servers of " + typed_domain(domain);
         if (!state.leads_here) unchecked.push_back(typed_domain(domain));
         for (const std::string& each : *state.unchecked)
             unchecked.push_back(fmt::format("{} at {}", typed_domain(domain), each));

@@ -39,6 +39,8 @@ class DomainWatch {
         Instant asked_at = Instant::min();
         bool is_resolved = false;  ///< The resolver has responded, perhaps without addresses.
         bool is_own = false;       ///< All addresses are this machine's.
+        /// The addresses may come from /etc/hosts, and no name server has confirmed them.
+        bool is_unconfirmed = false;
         bool leads_here = false;
         bool needs_visit = false;
         int failures = 0;

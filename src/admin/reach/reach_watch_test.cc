@@ -64,6 +64,17 @@ TEST_F(WatchedReach, a_hosts_file_does_not_confirm_a_deleted_record) {
     EXPECT_EQ(code(), "dns-record-lost");
 }
 
+TEST(DomainWatch, does_not_confirm_a_public_domain_without_its_name_servers) {
+    Baseline baseline;
+    DomainWatch domains(baseline);
+    domains.set_domains({"example.org"});
+    domains.handle_lookup({}, {"example.org", {"127.0.0.1"}, "", true}, {"127.0.0.1"});
+    EXPECT_EQ(domains.result().verdict, Verdict::Ok);
+    domains.handle_lookup({}, {"example.org", {"127.0.0.1"}}, {"127.0.0.1"});
+    EXPECT_EQ(domains.result().verdict, Verdict::Unknown);
+    EXPECT_FALSE(domains.problem("example.org"));
+}
+
 TEST_F(WatchedReach, looks_for_a_loop_only_behind_another_address) {
     const Instant now{std::chrono::hours{1}};
     resolve({own});
