@@ -52,6 +52,7 @@ class Balancer {
         std::int64_t known_at = 0);
 
     [[nodiscard]] Listeners& listeners() { return listeners_; }
+    [[nodiscard]] FolderWatch& folders() { return folders_; }
     /// Applies the settings that can change while the node runs.
     void apply(const Config& config);
     /// Call when a delivery may have changed for a reason outside the balancer.

@@ -8,6 +8,7 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -60,6 +61,11 @@ bool has_index_file(const std::string& folder) {
     return std::ranges::any_of(std::array{"/index.html", "/index.php"}, [&](const char* name) {
         return access((folder + name).c_str(), F_OK) == 0;
     });
+}
+
+/// The baseline has this key if the folder has had an index.
+std::string index_key(const std::string& folder) {
+    return "index " + folder;
 }
 
 /// Also returns true if the folder cannot be listed.
@@ -124,7 +130,13 @@ FolderWatch::FolderWatch(boost::asio::io_context& loop, std::string proxy_progra
       thread_(loop, "the disk with a served folder", "a missing folder is not reported"),
       timer_(loop, [this](Instant) { check(); }) {}
 
+void FolderWatch::use_baseline(admin::Baseline& baseline, std::function<void()> changed) {
+    baseline_ = &baseline;
+    baseline_changed_ = std::move(changed);
+}
+
 void FolderWatch::watch(const service::RoutingTable& table) {
+    std::set<std::string> removed = folders();
     sites_.clear();
     for (const service::Route& route : table.routes) {
         const service::Application& application = route.application;
@@ -135,7 +147,10 @@ void FolderWatch::watch(const service::RoutingTable& table) {
         // Each entry of `path-options` has its own route. The shortest path is the site's.
         std::string& known = sites_[{application.name.text(), application.options->folder}];
         if (known.empty() || site.size() < known.size()) known = site;
+        removed.erase(application.options->folder);
     }
+    for (const std::string& folder : removed) baseline_->forget(index_key(folder));
+    if (!removed.empty()) baseline_changed_();
     if (!sites_.empty() && !std::exchange(is_active_, true)) timer_.arm(runtime::now());
 }
 
@@ -161,23 +176,30 @@ std::vector<Problem> FolderWatch::problems() const {
 }
 
 void FolderWatch::handle_states(BrokenFolders states) {
-    std::erase_if(with_index_, [&states](const auto& each) { return !states.contains(each); });
+    for (const std::string& folder : folders()) {
+        const bool has_index = states.contains(folder) && states.at(folder).has_index;
+        baseline_->record(runtime::now(), index_key(folder), has_index);
+    }
+    baseline_changed_();
     std::erase_if(states, [this](const auto& each) {
         const auto& [folder, state] = each;
-        if (state.has_index) with_index_.insert(folder);
         return state.unreadable.empty() && !state.is_missing &&
-               (state.has_files || !with_index_.contains(folder));
+               (state.has_files || baseline_->find(index_key(folder)) == nullptr);
     });
     broken_ = states;
     std::erase_if(broken_, [this](const auto& each) { return !suspected_.contains(each.first); });
     suspected_ = std::move(states);
 }
 
-void FolderWatch::check() {
+std::set<std::string> FolderWatch::folders() const {
     std::set<std::string> folders;
     for (const auto& [key, site] : sites_) folders.insert(key.second);
+    return folders;
+}
+
+void FolderWatch::check() {
     thread_.run(
-        [folders = std::move(folders), program = proxy_program_] {
+        [folders = folders(), program = proxy_program_] {
             BrokenFolders states;
             for (const std::string& each : folders) {
                 FolderState& state = states[each];

@@ -5,12 +5,14 @@
 // the daemon cannot inspect is never reported.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "admin/reach/baseline.h"
 #include "problems/problem.h"
 #include "runtime/host/file_thread.h"
 #include "service/table/routing_table.h"
@@ -22,6 +24,8 @@ class FolderWatch {
   public:
     FolderWatch(boost::asio::io_context& loop, std::string proxy_program);
 
+    /// Call before the loop runs. The baseline remembers which folders have had an index.
+    void use_baseline(admin::Baseline& baseline, std::function<void()> changed);
     /// Replaces the watched folders with those of the table.
     void watch(const service::RoutingTable& table);
     /// Returns one problem for each application whose folder cannot be served. Its subject is the
@@ -29,6 +33,7 @@ class FolderWatch {
     [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
+    [[nodiscard]] std::set<std::string> folders() const;
     void check();
 
     /// The site to name in a command, by the application's name and folder.
@@ -42,7 +47,8 @@ class FolderWatch {
     using BrokenFolders = std::map<std::string, FolderState>;
     void handle_states(BrokenFolders states);
 
-    std::set<std::string> with_index_;  ///< These folders have had an index since the start.
+    admin::Baseline* baseline_ = nullptr;
+    std::function<void()> baseline_changed_;
     std::string proxy_program_;
     BrokenFolders suspected_;  ///< The result of the latest check.
     BrokenFolders broken_;  ///< Two checks in a row found these. A deployment may replace a folder.
