@@ -16,8 +16,9 @@ import unittest
 from harness import login
 from harness.case import WEB
 from harness.client import Response
-from harness.fleet import DEGRADED, ENGINE, OFFICE, WELL, Balancer
+from harness.fleet import DEGRADED, ENGINE, OFFICE, PATIENCE, WELL, Balancer
 from harness.pages import command_of, commands_of
+from harness.wait import wait_until
 from one_machine_test import OTHER, USAGE, OneMachine
 
 NAVIGATION = {"Accept": "text/html,application/xhtml+xml,*/*;q=0.8"}
@@ -193,10 +194,31 @@ class Pages(FolderCase):
         for path in ("/config.php", "/config.php.gz"):
             self.expect(WEB + path, 404, headers={"Accept-Encoding": "gzip"})
 
+    def test_an_emptied_folder_is_reported_after_a_restart_until_it_is_served_again(self) -> None:
+        folder = self.build("index.html")
+        self.change("serve", WEB, folder)
+        checks = pathlib.Path(self.lb.node.config["state-dir"], f"{self.lb.name}.checks.json")
+
+        def is_stored() -> bool:
+            return checks.exists() and folder in checks.read_text(encoding="utf-8")
+
+        wait_until(is_stored, PATIENCE, "the node has seen the index")
+        self.lb.stop()
+        os.remove(f"{folder}/index.html")
+        self.lb.start()
+        self.lb.wait_problem("folder-missing", folder, "has lost its files")
+        self.change("unserve", WEB)
+        wait_until(lambda: not is_stored(), PATIENCE, "the node forgets the folder")
+        self.change("serve", WEB, self.build("files/report.pdf"))
+        self.lb.wait_status(WELL, "1 of 1 site up")
+
     def test_status_reports_a_folder_until_it_is_back(self) -> None:
         os.symlink(self.build("index.html"), link := os.path.join(self.directory, "current"))
         self.change("serve", WEB, link)
         self.change("set", WEB + "/admin", "allow", OFFICE)
+        traffic = self.lb.status()["traffic"]
+        for count in ("applications", "upstreams", "in_rotation", "serving"):
+            self.assertEqual(traffic[count], 1, count)
         shutil.rmtree(os.path.realpath(link))
         self.lb.wait_problem("folder-missing", link, f"scrimplb set {WEB} folder PATH")
         self.lb.wait_status(DEGRADED, "0 of 1 site up")

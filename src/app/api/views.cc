@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -153,17 +154,34 @@ admin::CertificateRow row_of(const proxy::Certificate& certificate) {
             .not_before = certificate.not_before};
 }
 
-admin::TrafficStatus traffic_of(const admin::RoutesView& routes) {
-    admin::TrafficStatus traffic{.applications = routes.routes.size(),
-                                 .refusals = routes.refusals.size(),
-                                 .revision = routes.revision,
-                                 .closed = routes.closed};
-    for (const admin::RouteRow& route : routes.routes) {
-        traffic.upstreams += route.upstreams.size();
-        traffic.in_rotation += static_cast<std::size_t>(
-            std::ranges::count_if(route.upstreams, &admin::UpstreamRow::in_rotation));
+/// Adds up the largest count of each application, because each guarded path has its own row.
+template <class Row, class Count>
+std::size_t sum_per_application(const std::vector<Row>& rows, Count count) {
+    const auto key = [](const Row& row) {
+        return std::tie(row.application, row.listen_port, row.domains);
+    };
+    std::map<decltype(key(rows.front())), std::size_t> largest;
+    std::size_t sum = 0;
+    for (const Row& row : rows) {
+        std::size_t& known = largest[key(row)];
+        const std::size_t before = std::exchange(known, std::max<std::size_t>(known, count(row)));
+        sum += known - before;
     }
-    return traffic;
+    return sum;
+}
+
+admin::TrafficStatus traffic_of(const admin::RoutesView& routes) {
+    const auto in_rotation = [](const admin::RouteRow& route) {
+        return static_cast<std::size_t>(
+            std::ranges::count_if(route.upstreams, &admin::UpstreamRow::in_rotation));
+    };
+    const auto sum = [&routes](auto count) { return sum_per_application(routes.routes, count); };
+    return {.applications = sum([](const auto&) { return 1U; }),
+            .upstreams = sum([](const auto& route) { return route.upstreams.size(); }),
+            .in_rotation = sum(in_rotation),
+            .refusals = routes.refusals.size(),
+            .revision = routes.revision,
+            .closed = routes.closed};
 }
 
 admin::RolloutStatus rollout_of(const proxy::RolloutView& view, bool is_silent) {
@@ -449,7 +467,8 @@ admin::StatusView NodeViews::status(const admin::RoutesView& routes) const {
     }
     view.judged = judged(routes, view);
     if (view.traffic) {
-        for (const admin::Site& site : view.judged.sites) view.traffic->serving += site.serving;
+        view.traffic->serving =
+            sum_per_application(view.judged.sites, [](const auto& site) { return site.serving; });
     }
     return view;
 }
