@@ -1,4 +1,4 @@
-"""The checks of firewalls and folders work with the rights that the packages have under systemd."""
+"""Firewalls, folders and failed starts are diagnosed under systemd, with the packages' rights."""
 
 import json
 import re
@@ -30,6 +30,15 @@ class Packaged(BootedCase):
         rule = re.search("'(.*)'", wait_only(status, "firewall-blocks-port")["fix"])[1]
         lb.run(f"nft add rule inet filter input {rule}")
         wait_codes(status)
+
+    def test_setup_quotes_the_last_line_of_a_failed_start(self):
+        lb = self.boot_balancer(self.packages)
+        folder = lb.file("/run/systemd/system/scrimplb.service.d")
+        folder.mkdir()
+        (folder / "fail.conf").write_text(
+            "[Service]\nExecStartPre=sh -c 'echo the cause; sleep 1; false'\n")
+        lb.run("systemctl stop scrimplb; systemctl daemon-reload")
+        self.assertIn("it last logged: the cause;", lb.try_run("scrimplb setup balancer").stdout)
 
 
 if __name__ == "__main__":

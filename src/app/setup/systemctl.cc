@@ -28,9 +28,10 @@ Result<void> systemctl(const char* verb, const std::string& unit) {
     const Result<std::string> said = run_to_end({"systemctl", verb, unit}, systemctl_longest);
     if (said) return {};
     // This match leaves out systemd's own lines, which only repeat that the unit has failed.
+    // Without --reverse, journalctl 252 prints the first line of that time.
     const Result<std::string> logged =
-        run_to_end({"journalctl", "--quiet", "--lines=1", "--output=cat", "--since=-2min",
-                    "_SYSTEMD_UNIT=" + unit + ".service"},
+        run_to_end({"journalctl", "--quiet", "--reverse", "--lines=1", "--output=cat",
+                    "--since=-2min", "_SYSTEMD_UNIT=" + unit + ".service"},
                    journal_longest);
     const std::string last = one_line(logged.value_or(""), logged_bytes_max);
     return fail(std::string(trimmed(said.error().message)) +
