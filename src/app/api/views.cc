@@ -161,12 +161,12 @@ std::size_t sum_per_application(const std::vector<Row>& rows, Count count) {
         return std::tie(row.application, row.listen_port, row.domains);
     };
     std::map<decltype(key(rows.front())), std::size_t> largest;
-    std::size_t sum = 0;
     for (const Row& row : rows) {
         std::size_t& known = largest[key(row)];
-        const std::size_t before = std::exchange(known, std::max<std::size_t>(known, count(row)));
-        sum += known - before;
+        known = std::max<std::size_t>(known, count(row));
     }
+    std::size_t sum = 0;
+    for (const auto& each : largest) sum += each.second;
     return sum;
 }
 
