@@ -1,5 +1,6 @@
-// Reads JSON with comments and trailing commas through Boost.JSON.
-#include <bit>
+// Reads JSON with comments and trailing commas. Boost.JSON parses the text without its comments,
+// because version 1.81 misses the end of a comment in `**/`.
+#include <algorithm>
 #include <cmath>
 #include <string>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "text/edited_text.h"
 #include "text/json.h"
 #include "text/json_builder.h"
+#include "text/json_tokens.h"
 
 namespace scrimp {
 namespace {
@@ -69,7 +71,7 @@ struct BoostJsonEvents {
 /// which it has stopped. The file may contain secrets, so no cause quotes it.
 std::string syntax_error_at(std::string_view text, std::size_t offset) {
     const std::string_view rest = text.substr(offset);
-    if (rest.empty()) return "the file ends before a bracket, a string or a comment is closed";
+    if (rest.empty()) return "the file ends before a bracket or a string is closed";
     if (offset > 0 && text[offset - 1] == '\\') return "a backslash must be written as \\\\";
     if (starts_with_curly_quote(rest)) return "typographic quotes; write \"";
     if (!is_utf8(rest.substr(0, rest.find('\n')))) return "the line is not valid UTF-8";
@@ -78,45 +80,22 @@ std::string syntax_error_at(std::string_view text, std::size_t offset) {
     if (rest[0] == '\'') return "single quotes; write \"";
     if (rest[0] == '#') return "a comment must begin with //";
     if (rest[0] == '"') return "a comma or a colon is missing before this string";
-    if (ascii::is_alphanumeric_or("", rest[0]))
+    if (rest.starts_with("/*")) return "the file ends before a comment is closed";
+    if (ascii::is_alphanumeric_or("/", rest[0]))
         return "a comma is missing, or a key or a string is not in double quotes";
     return "unexpected " + in_quotes(rest.substr(0, 1));
 }
 
-/// Reads a text that may have comments and trailing commas.
-class EditedJsonParser : public boost::json::basic_parser<BoostJsonEvents> {
-  public:
-    explicit EditedJsonParser(const JsonLimits& limits) : basic_parser(options(limits), limits) {}
-
-  private:
-    static boost::json::parse_options options(const JsonLimits& limits) {
-        boost::json::parse_options options;
-        options.max_depth = limits.depth_max + 1;  // The builder reports this limit.
-        options.allow_comments = true;
-        options.allow_trailing_commas = true;
-        return options;
+/// Replaces each comment with spaces, so that all other bytes keep their offsets.
+std::string with_blank_comments(std::string text) {
+    for (std::size_t at = 0; at < text.size();) {
+        const std::string_view rest = std::string_view(text).substr(at);
+        const std::size_t comment = json_comment_size(rest);
+        if (comment == 0 && rest.starts_with("/*")) break;  // The parser stops here too.
+        text.replace(at, comment, comment, ' ');
+        at += rest.starts_with('"') ? json_string_size(rest) : std::max<std::size_t>(comment, 1);
     }
-};
-
-/// Returns the length of the longest prefix that more text could make valid.
-std::size_t valid_prefix_size(std::string_view text, const JsonLimits& limits) {
-    std::size_t valid = 0;
-    for (std::size_t step = std::bit_floor(text.size()); step > 0; step /= 2) {
-        if (valid + step > text.size()) continue;
-        boost::system::error_code error;
-        const std::string_view prefix = text.substr(0, valid + step);
-        EditedJsonParser(limits).write_some(true, prefix.data(), prefix.size(), error);
-        if (!error) valid += step;
-    }
-    return valid;
-}
-
-bool has_only_comments(const std::string& text) {
-    const Secret completed(text + "\n[]");
-    boost::system::error_code error;
-    EditedJsonParser(JsonLimits{})
-        .write_some(false, completed.text().data(), completed.text().size(), error);
-    return !error;
+    return text;
 }
 
 }  // namespace
@@ -129,19 +108,22 @@ Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits)
     const Secret secret(*std::move(decoded));
     const std::string& text = secret.text();
 
-    EditedJsonParser parser(limits);
+    const Secret blanked(with_blank_comments(text));
+    if (blanked.text().find_first_not_of(" \t\n") == std::string::npos) return fail("is empty");
+
+    boost::json::parse_options options;
+    options.max_depth = limits.depth_max + 1;  // The builder reports this limit.
+    options.allow_trailing_commas = true;
+    boost::json::basic_parser<BoostJsonEvents> parser(options, limits);
     boost::system::error_code error;
-    std::size_t offset = parser.write_some(false, text.data(), text.size(), error);
-    // Boost.JSON returns an offset outside the text if a slash before a value begins no comment, or
-    // one that does not end.
-    if (offset > text.size()) offset = valid_prefix_size(text, limits);
+    const std::size_t offset = parser.write_some(false, blanked.text().data(), text.size(), error);
 
     JsonBuilder& builder = parser.handler().builder;
-    if (builder.is_empty() && has_only_comments(text)) return fail("is empty");
     if (!error && offset == text.size()) return builder.take_root();
     const std::string position = text_position(text, offset) + ": ";
     if (!builder.error().empty()) return fail(position + builder.error());
-    if (builder.is_empty() && ascii::is_alphanumeric_or("<-", text[offset]))
+    if (builder.is_empty() && ascii::is_alphanumeric_or("<-/", text[offset]) &&
+        text.compare(offset, 2, "/*") != 0)
         return fail(position + "invalid JSON: the text must begin with { or [");
     return fail(position + "invalid JSON: " +
                 (error ? syntax_error_at(text, offset) : "more text follows the end"));

@@ -2,9 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "base/random.h"
+#include "base/replace.h"
+#include "text/json_edit.h"
 
 namespace scrimp {
 namespace {
@@ -22,6 +27,77 @@ TEST(EditedJson, may_have_comments_and_trailing_commas) {
     EXPECT_EQ(outcome("[1] // without a line break"), "[1]");
     EXPECT_EQ(outcome("[1] /* a */\n// b\n"), "[1]");
     EXPECT_EQ(outcome("[1 // gr\xfc\xdf\x93\n]"), "[1]") << "a comment may be in any code page";
+}
+
+TEST(EditedJson, ends_a_block_comment_after_any_number_of_stars) {
+    EXPECT_EQ(outcome(R"({/** Only the office **/ "allow": 1, /* The application */ "port": 2})"),
+              R"({"allow":1,"port":2})");
+    EXPECT_EQ(outcome("[/***/ 1, /****/ 2, /*/ 3 */ 4]"), "[1,2,4]");
+}
+
+std::string random_comment(Random& random) {
+    constexpr auto parts = std::to_array<std::string_view>(
+        {"*", "**", "/", "//", "/*", "\"", "\\", "'", " ", "\t", ",", "]", "}", "1", "\xfc", "é"});
+    std::string body;
+    for (std::uint64_t left = random.below(6); left > 0; --left)
+        body += parts.at(random.below(parts.size()));
+    constexpr auto line_ends = std::to_array({"\n", "\r\n", "\r"});
+    const char* const line_end = line_ends.at(random.below(line_ends.size()));
+    if (random.below(3) == 0) return "//" + body + (random.below(4) == 0 ? "*/" : "") + line_end;
+    if (random.below(3) == 0) body.insert(0, line_end);
+    replace_all(body, "*/", "* /");
+    return "/*" + body + "*/";
+}
+
+TEST(EditedJson, has_the_same_value_with_any_comments_between_its_tokens) {
+    constexpr auto tokens = std::to_array<std::string_view>({"{",
+                                                             R"("allow")",
+                                                             ":",
+                                                             "[",
+                                                             R"("10.0.0.0/8")",
+                                                             ",",
+                                                             R"("/* a */ // b")",
+                                                             ",",
+                                                             "]",
+                                                             ",",
+                                                             R"("\"/*\\")",
+                                                             ":",
+                                                             "{",
+                                                             R"("port")",
+                                                             ":",
+                                                             "-1.5e3",
+                                                             ",",
+                                                             R"("*/")",
+                                                             ":",
+                                                             "null",
+                                                             "}",
+                                                             ",",
+                                                             R"("cache")",
+                                                             ":",
+                                                             "true",
+                                                             ",",
+                                                             R"("deny")",
+                                                             ":",
+                                                             "[",
+                                                             "]",
+                                                             "}",
+                                                             ""});
+    std::string plain;
+    for (const std::string_view token : tokens) plain += token;
+    const Json value = parse_edited_json(plain).value();
+    Json edited = value;
+    edited.erase("cache");
+    const std::vector<std::string> path{"cache"};
+    for (std::uint64_t seed = 0; seed < 1000; ++seed) {
+        Random random(seed);
+        std::string text;
+        for (const std::string_view token : tokens) {
+            while (random.below(4) == 0) text += random_comment(random);
+            text += token;
+        }
+        ASSERT_EQ(outcome(text), value.dump()) << "seed " << seed << ": " << text;
+        ASSERT_EQ(outcome(with_member(text, path, nullptr).value_or("")), edited.dump()) << text;
+    }
 }
 
 TEST(EditedJson, has_the_values_of_strict_json) {

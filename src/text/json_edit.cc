@@ -7,6 +7,7 @@
 
 #include "base/strings.h"
 #include "text/edited_text.h"
+#include "text/json_tokens.h"
 #include "text/json_writer.h"
 
 namespace scrimp {
@@ -38,35 +39,19 @@ class JsonEditor {
     }
 
   private:
-    [[nodiscard]] std::size_t behind(std::string_view mark, std::size_t from) const {
-        const std::size_t found = text_.find(mark, from);
-        return found == std::string::npos ? text_.size() : found + mark.size();
-    }
-
     [[nodiscard]] std::size_t next_token(std::size_t at) const {
         while (true) {
             const std::string_view rest = std::string_view(text_).substr(at);
-            if (rest.starts_with("//")) {
-                at = behind("\n", at);
-            } else if (rest.starts_with("/*")) {
-                at = behind("*/", at + 2);
-            } else if (const std::size_t size = space_size(rest); size > 0) {
-                at += size;
-            } else {
-                return at;
-            }
+            const std::size_t size = json_comment_size(rest) + space_size(rest);
+            if (size == 0) return at;
+            at += size;
         }
     }
 
     [[nodiscard]] std::size_t token_end(std::size_t at) const {
-        std::size_t end = at + 1;
-        if (text_[at] == '"') {
-            while (end < text_.size() && text_[end] != '"') end += text_[end] == '\\' ? 2U : 1U;
-            ++end;
-        } else {
-            end = std::max(end, text_.find_first_not_of("+-.0123456789Eaeflnrstu", at));
-        }
-        return std::min(end, text_.size());
+        if (text_[at] == '"') return at + json_string_size(std::string_view(text_).substr(at));
+        const std::size_t end = text_.find_first_not_of("+-.0123456789Eaeflnrstu", at);
+        return std::min(std::max(at + 1, end), text_.size());
     }
 
     [[nodiscard]] std::size_t value_end(std::size_t at) const {
