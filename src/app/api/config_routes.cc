@@ -11,6 +11,7 @@
 #include "app/balancer/generations.h"
 #include "app/config/fields.h"
 #include "proxy/engines.h"
+#include "proxy/generator/line_diff.h"
 #include "runtime/loop/timer.h"
 
 namespace scrimp::app {
@@ -55,10 +56,8 @@ admin::Response history_page(const Generations& generations, const admin::Reques
 admin::Response proxy_text(const Generations& generations, const admin::Request& request,
                            const Result<std::string>& text) {
     if (!text || given(request, "redacted") != "true") return text_or_problem(text);
-    // Fails if the operator has a template, whose secrets nobody knows.
-    if (const auto known = generations.render_without_secrets(); !known) {
-        return admin::problem(409, known.error().message);
-    }
+    if (const Result<void> possible = generations.check_redactable(); !possible)
+        return admin::problem(409, possible.error().message);
     return text_or_problem(proxy::without_secrets(*text));
 }
 
@@ -67,9 +66,15 @@ using Reply = std::shared_ptr<runtime::HttpReply>;
 /// Sends the text to which `request` led.
 Generations::Shown sender(const Generations& generations, const admin::Request& request,
                           const Reply& reply) {
-    return [&generations, request, reply](const Result<std::string>& text) {
+    return read_only_step(reply, [&generations, request, reply](const Result<std::string>& text) {
         reply->send(admin::tagged(request, proxy_text(generations, request, text)));
-    };
+    });
+}
+
+/// Returns the name of a generation in the heading of a diff. `typed` may be a prefix.
+std::string diff_heading(const Generations& generations, const std::string& typed) {
+    if (typed.empty()) return "next";
+    return generations.history().find(typed).map(&Generation::name).value_or(typed);
 }
 
 /// Compares `from` with `to`. The default of `from` is the generation that is served. While the
@@ -80,7 +85,19 @@ void send_diff(Generations& generations, const admin::Request& request, const Re
     if (from.empty()) from = generations.served();
     const std::vector<Generation>& kept = generations.history().generations();
     if (from.empty() && !kept.empty()) from = kept.front().name;
-    generations.show_difference(from, given(request, "to"), sender(generations, request, reply));
+    const std::string to = given(request, "to");
+    const Generations::Shown send = sender(generations, request, reply);
+    if (from.empty()) return send(tl::unexpected(generations.history().find(from).error()));
+    const auto compare_with = [=, &generations](const Result<std::string>& before) {
+        if (!before) return send(before);
+        const auto compare = [=, &generations](const Result<std::string>& after) {
+            if (!after) return send(after);
+            send(proxy::line_diff(diff_heading(generations, from), *before,
+                                  diff_heading(generations, to), *after));
+        };
+        generations.show(to, read_only_step(reply, compare));
+    };
+    generations.show(from, read_only_step(reply, compare_with));
 }
 
 struct RollbackRequest {

@@ -133,9 +133,10 @@ void add_connections_route(HttpRouter& router, const AdminSources& sources,
                 plan::ConnectionsReport{.unknown = "it does not respond"}));
             all->balancers.back().balancer = name;
         };
-        calls.call_all(questions, connections_topic, take, [all, reply] {
+        const auto respond = [all, reply] {
             reply->send({.body = json_text(struct_json(*all)) + "\n"});
-        });
+        };
+        calls.call_all(questions, connections_topic, take, read_only_step(reply, respond));
     };
     router.get_later("/v1/connections", ask);
 }

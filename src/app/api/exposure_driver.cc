@@ -75,9 +75,9 @@ ExposureDriver::ExposureDriver(Parts parts, const admin::OpenAlerts& open_alerts
     reports_.restore(runtime::now(), open_alerts);
     if (parts_.sources.balancer != nullptr) serve_calls();
     parts_.router.get_later("/v1/ports", [this](const admin::Request&, const auto& reply) {
-        queued_.emplace_back([this, reply] {
+        queued_.emplace_back(read_only_step(reply, [this, reply] {
             reply->send({.body = json_text(struct_json(admin::PortFindings(findings_))) + "\n"});
-        });
+        }));
         if (!is_checking_) timer_.arm(runtime::now());
     });
     touch();

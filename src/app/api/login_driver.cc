@@ -58,9 +58,10 @@ LoginDriver::LoginDriver(Parts parts)
         const auto site = service::read_login_question(
             service::LoginQuestion(request.query.begin(), request.query.end()));
         if (!site) return reply->send(admin::problem(400, site.error().message));
-        ask_balancers(*site, [reply](LoginVerdict verdict) {
+        const auto respond = [reply](LoginVerdict verdict) {
             reply->send({.body = json_text(login_json(verdict)) + "\n"});
-        });
+        };
+        ask_balancers(*site, read_only_step(reply, respond));
     });
     touch();
 }

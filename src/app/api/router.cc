@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <exception>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -193,28 +194,29 @@ void HttpRouter::handle(const admin::Request& request,
     const Handlers& handlers = found->second;
     const bool is_post = request.method == admin::Method::Post;
     if (!is_post && handlers.page) {
-        return reply->send(admin::tagged(request, for_reading(request, handlers.page(request))));
+        return run_read_only(*reply, [&] {
+            reply->send(admin::tagged(request, for_reading(request, handlers.page(request))));
+        });
     }
     const Action& action = is_post ? handlers.post : handlers.get;
     if (!action) {
         return reply->send(
             admin::problem(405, request.path + " accepts " + (is_post ? "GET" : "POST") + " only"));
     }
-    if (is_post) {
-        if (!is_as_read(request, handlers.state)) {
-            return reply->send(admin::problem(
-                412, handlers.state.empty()
-                         ? "nothing was changed: this route does not support If-Match"
-                         : "nothing was changed: If-Match is not the current ETag of " +
-                               handlers.state + "; read it again"));
-        }
-        runtime::log_event(runtime::LogLevel::Info,
-                           "admin: " + request.path +
-                               (request.user   ? " by user " + std::to_string(*request.user)
-                                : request.from ? " from " + request.from->text()
-                                               : ""),
-                           routine_event());
+    if (!is_post) return run_read_only(*reply, [&] { action(request, reply); });
+    if (!is_as_read(request, handlers.state)) {
+        return reply->send(
+            admin::problem(412, handlers.state.empty()
+                                    ? "nothing was changed: this route does not support If-Match"
+                                    : "nothing was changed: If-Match is not the current ETag of " +
+                                          handlers.state + "; read it again"));
     }
+    runtime::log_event(runtime::LogLevel::Info,
+                       "admin: " + request.path +
+                           (request.user   ? " by user " + std::to_string(*request.user)
+                            : request.from ? " from " + request.from->text()
+                                           : ""),
+                       routine_event());
     action(request, reply);
 }
 
@@ -226,6 +228,18 @@ bool HttpRouter::is_as_read(const admin::Request& request, const std::string& st
     if (found == pages_.end() || !found->second.page) return false;
     const admin::Response now = found->second.page({.path = state});
     return now.status == 200 && admin::names_tag(wanted->second, admin::entity_tag(now.body));
+}
+
+void run_read_only(runtime::HttpReply& reply, const std::function<void()>& step) {
+    try {
+        step();
+    } catch (const std::exception& error) {
+        const std::string sentence =
+            "a request failed because of a bug in Scrimp LB: " + printable_message(error.what());
+        runtime::log_error(sentence);
+        reply.send(admin::problem(500, sentence));
+        reply.end();
+    }
 }
 
 AdminProgress::AdminProgress(std::shared_ptr<runtime::HttpReply> reply) : reply_(std::move(reply)) {

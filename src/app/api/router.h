@@ -1,6 +1,6 @@
 // Routes HTTP requests from operators to their handlers, by method and path.
 //
-// Each part of the node registers its own routes; docs/commands.md lists them. Requests from
+// Each part of the node registers its own routes; openapi.json describes them. Requests from
 // foreign web pages are refused first (admin/http/authorization.h). Each action (POST) is logged
 // with the user who sent it, or over TCP with the address.
 #pragma once
@@ -104,8 +104,22 @@ class HttpRouter {
     std::unique_ptr<runtime::HttpServer> tcp_;
 };
 
+/// Runs one step of a GET request. Such a request changes nothing, so an exception is logged and
+/// results in status 500, and the node continues.
+void run_read_only(runtime::HttpReply& reply, const std::function<void()>& step);
+
+/// Wraps the callback in which a GET request continues after a wait. The router itself runs the
+/// first step with run_read_only().
+template <class Step>
+[[nodiscard]] auto read_only_step(std::shared_ptr<runtime::HttpReply> reply, Step step) {
+    return [reply = std::move(reply), step = std::move(step)](const auto&... results) {
+        run_read_only(*reply, [&] { step(results...); });
+    };
+}
+
 /// Answers a long action line by line, each line a JSON object. Progress lines have `progress`. The
-/// last line has `done`, which is true after success, and `detail`.
+/// last line has `done`, which is true after success, and `detail`. Create it before the action
+/// waits, because the command line allows only ten seconds until a response begins.
 class AdminProgress {
   public:
     explicit AdminProgress(std::shared_ptr<runtime::HttpReply> reply);

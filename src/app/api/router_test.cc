@@ -3,11 +3,13 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <stdexcept>
 #include <vector>
 
 #include <gtest/gtest.h>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/local/stream_protocol.hpp>
+#include <boost/asio/post.hpp>
 
 #include "admin/http/http.h"
 #include "app/api/streams.h"
@@ -73,6 +75,20 @@ TEST_F(Desk, changes_nothing_that_is_not_as_it_was_read) {
     EXPECT_EQ(number, 10);
     EXPECT_EQ(ask(here, "GET /v1/number", "If-None-Match: " + admin::entity_tag("10") + "\r\n"),
               "HTTP/1.1 304 Not Modified");
+}
+
+TEST_F(Desk, logs_an_exception_of_a_read_only_request_and_continues) {
+    const auto broken = [](const auto&...) -> admin::Response { throw std::out_of_range("hash"); };
+    router.get("/v1/page", broken);
+    router.get_later("/v1/first-step", broken);
+    router.get_later("/v1/later-step", [&](const admin::Request&, const auto& reply) {
+        boost::asio::post(loop, read_only_step(reply, broken));
+    });
+    const Events events(loop);
+    for (const std::string target : {"/v1/page", "/v1/first-step", "/v1/later-step"})
+        EXPECT_EQ(ask(here, "GET " + target), "HTTP/1.1 500 Internal Server Error") << target;
+    EXPECT_EQ(events.told_since(0).at(0), "a request failed because of a bug in Scrimp LB: hash");
+    EXPECT_EQ(ask(here, "GET /v1/number"), ok);
 }
 
 TEST_F(Desk, answers_no_stranger_on_its_socket) {

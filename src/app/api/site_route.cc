@@ -185,9 +185,10 @@ void add_site_route(HttpRouter& router, const AdminSources& sources,
             if (!site) return all->silent.push_back(name);
             all->balancers.emplace_back(*std::move(site)).balancer = name;
         };
-        calls.call_all(questions, site_topic, take, [all, reply] {
+        const auto respond = [all, reply] {
             reply->send({.body = json_text(struct_json(*all)) + "\n"});
-        });
+        };
+        calls.call_all(questions, site_topic, take, read_only_step(reply, respond));
     });
 }
 

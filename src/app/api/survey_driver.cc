@@ -266,10 +266,10 @@ void add_survey_page(HttpRouter& router, SurveyDriver& surveyor, const AdminSour
         if (side == std::end(sides)) {
             return reply->send(admin::problem(400, "view: must be reachability, rtt or keyring"));
         }
-        surveyor.ask(
-            [request, reply, format = *format, side, sources](const admin::SurveyView& view) {
-                reply->send(answer_of(completed(view, sources), request, format, side->second));
-            });
+        surveyor.ask(read_only_step(reply, [request, reply, format = *format, side,
+                                            sources](const admin::SurveyView& view) {
+            reply->send(answer_of(completed(view, sources), request, format, side->second));
+        }));
     });
 }
 

@@ -119,9 +119,10 @@ void requests_page(RequestLog* log, const admin::Request& request, const Reply& 
     if (query.lines > admin::listed_requests_max)
         return reply->send(admin::problem(
             400, "lines: must be a number up to " + std::to_string(admin::listed_requests_max)));
-    log->read(query, [request, reply](const admin::RequestList& list) {
+    const auto send = [request, reply](const admin::RequestList& list) {
         reply->send(respond(request, list, admin::requests_json, admin::requests_text));
-    });
+    };
+    log->read(query, read_only_step(reply, send));
 }
 
 void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBalancerConfig& config,
@@ -166,17 +167,20 @@ void explain_page(boost::asio::io_context& loop, NodeViews& views, const LoadBal
                  " rejects requests from this machine that have no PROXY protocol header"});
     }
     if (!trial || needs_header) return send_explanation(request, *view, reply);
+    const auto send = [=, untried = *std::move(view), url = subject->second,
+                       began = runtime::now()](const service::CheckOutcome& outcome) {
+        admin::ExplainView tried = untried;
+        tried.request = result_of(url, outcome, runtime::now() - began);
+        if (!cached.empty() && outcome.status() < 400) {
+            tried.request->result += admin::uncached_note(
+                "; this page is not cached", admin::cache_reason_in(outcome.head), cached);
+        }
+        send_explanation(request, tried, reply);
+    };
     const auto run = std::make_shared<std::optional<runtime::CheckRun>>();
     run->emplace(loop, *trial, *parse_ip("127.0.0.1", trial->port),
-                 [=, view = *std::move(view), url = subject->second,
-                  began = runtime::now()](const service::CheckOutcome& outcome) mutable {
-                     view.request = result_of(url, outcome, runtime::now() - began);
-                     if (!cached.empty() && outcome.status() < 400) {
-                         view.request->result +=
-                             admin::uncached_note("; this page is not cached",
-                                                  admin::cache_reason_in(outcome.head), cached);
-                     }
-                     send_explanation(request, view, reply);
+                 [run, step = read_only_step(reply, send)](const service::CheckOutcome& outcome) {
+                     step(outcome);
                      run->reset();
                  });
 }
@@ -234,7 +238,8 @@ void add_pages(HttpRouter& router, AdminSources given) {
         };
         const auto subject = request.query.find("of");
         if (log == nullptr || subject == request.query.end()) return explain({});
-        log->read({.site = subject->second, .failures_only = true, .lines = 3}, explain);
+        log->read({.site = subject->second, .failures_only = true, .lines = 3},
+                  read_only_step(reply, explain));
     });
 }
 

@@ -8,7 +8,6 @@
 #include "problems/node_kinds.h"
 #include "proxy/engines.h"
 #include "proxy/generator/input_note.h"
-#include "proxy/generator/line_diff.h"
 #include "service/routing/operator_commands.h"
 #include "service/table/guard_record.h"
 #include "text/text_format.h"
@@ -154,28 +153,15 @@ void Generations::show(std::string_view name, const Shown& shown) {
     });
 }
 
-void Generations::show_difference(std::string_view from, const std::string& to,
-                                  const Shown& shown) {
-    // A prefix of a name will do, and the heading has all of it.
-    const auto full_name = [this](std::string_view name) {
-        const auto generation = history_.find(name);
-        return name.empty() ? "next" : generation ? generation->name : std::string(name);
-    };
-    const std::string old_name = full_name(from);
-    const std::string new_name = full_name(to);
-    if (from.empty()) return shown(tl::unexpected(history_.find(from).error()));
-    show(from, [=, this](const Result<std::string>& before) {
-        if (!before) return shown(before);
-        show(to, [=, before = *before](const Result<std::string>& after) {
-            shown(after ? proxy::line_diff(old_name, before, new_name, *after) : after);
-        });
-    });
+Result<void> Generations::check_redactable() const {
+    if (proxy_.options().template_text.empty()) return {};
+    return fail("secrets cannot be redacted from a configuration that uses a custom template");
 }
 
 Result<std::string> Generations::render_without_secrets() const {
+    if (const Result<void> possible = check_redactable(); !possible)
+        return tl::unexpected(possible.error());
     proxy::RenderOptions options = proxy_.options();
-    if (!options.template_text.empty())
-        return fail("secrets cannot be redacted from a configuration that uses a custom template");
     if (options.automatic_https) options.automatic_https->email.clear();
     return render(service::without_secrets(routes_.registry().table()), options);
 }

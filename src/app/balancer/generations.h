@@ -42,10 +42,9 @@ class Generations {
 
     /// Shows the text of a generation, or that of the present table if the name is empty.
     void show(std::string_view name, const Shown& shown);
-    /// Shows the difference between two such texts, which is empty if they are equal.
-    void show_difference(std::string_view from, const std::string& to, const Shown& shown);
-    /// Renders the present table without passwords and tokens. Fails for a custom template, which
-    /// may contain any secret.
+    /// Fails for a custom template, which may contain any secret.
+    [[nodiscard]] Result<void> check_redactable() const;
+    /// Renders the present table without passwords and tokens.
     [[nodiscard]] Result<std::string> render_without_secrets() const;
 
     [[nodiscard]] const ConfigHistory& history() const { return history_; }

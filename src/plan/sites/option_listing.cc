@@ -63,9 +63,12 @@ std::string listed_values(const OptionValues& values, Origins origins,
         if (key == keys.end()) continue;
         const bool is_file = key->type.kind == ValueKind::Path && value.is_string() &&
                              value.get<std::string>().find('\n') == std::string::npos;
-        // A health check may send a token in a header, or pass one to its command.
+        // A check may send a token in a header or a query, or pass one to its command.
+        const bool is_check =
+            name == file_key::health_check || name == service::option_key::forward_auth;
         const bool is_secret = (key->shown == Shown::Nothing && !is_file) ||
-                               value.contains("headers") || value.contains("command");
+                               value.contains("headers") || value.contains("command") ||
+                               (is_check && json_text(value).find('?') != std::string::npos);
         text += fmt::format("  {:<20} {}{}\n", name,
                             is_secret ? listed_secret(*key, value) : listed_value(value),
                             origins[name]);

@@ -52,9 +52,9 @@ map $http_referer $scrimp_logged_referer {{
     "~[?&]{0}=" '';
 }})nginx";
 
-/// Returns the parameter of `secure_link`.
+/// Returns the parameter of `secure_link`. A redacted link has no valid hash.
 std::string secure_link_of(const service::ShareLink& link) {
-    const std::string hash = base64url(text_of(parse_hex(link.hash).value()));
+    const std::string hash = base64url(text_of(parse_hex(link.hash).value_or(Bytes())));
     return link.expires == 0 ? hash : fmt::format("{},{}", hash, link.expires);
 }
 

@@ -3,6 +3,7 @@
 #include <condition_variable>
 #include <csignal>
 #include <deque>
+#include <exception>
 #include <mutex>
 #include <system_error>
 #include <thread>
@@ -58,6 +59,15 @@ FileThread::~FileThread() {
     shared_->changed.notify_all();
 }
 
+/// Returns null if the task throws.
+FileThread::Outcome FileThread::outcome_of(const Task& task) {
+    try {
+        return task();
+    } catch (const std::exception&) {
+        return nullptr;
+    }
+}
+
 void FileThread::start() {
     has_started_ = true;
     shared_->loop = &loop_;
@@ -80,7 +90,7 @@ void FileThread::run_all(const std::shared_ptr<Shared>& shared) {
         Task task = std::move(shared->waiting.front().second);
         shared->waiting.pop_front();
         turn.unlock();
-        Outcome outcome = task();
+        Outcome outcome = outcome_of(task);
         task = nullptr;
         turn.lock();
         if (shared->loop == nullptr) continue;
@@ -102,7 +112,7 @@ void FileThread::add(Task task, Done done, std::optional<Duration> longest) {
     Awaited& awaited = awaited_[number];
     awaited.done = std::move(done);
     if (shared_->loop == nullptr) {
-        boost::asio::post(loop_, [shared = shared_, number, outcome = task()] {
+        boost::asio::post(loop_, [shared = shared_, number, outcome = outcome_of(task)] {
             if (shared->owner != nullptr) shared->owner->handle_done(number, outcome);
         });
         return;
@@ -140,7 +150,10 @@ void FileThread::handle_done(std::uint64_t number, const Outcome& outcome) {
     begun_ = when;
     slow_.arm(awaited_.empty() ? never : when + told_after);
     if (awaited_.empty()) guard_.reset();
-    if (ended.mapped().done) ended.mapped().done(outcome, "");
+    const std::string error =
+        outcome ? "" : "work on " + place_ + " failed because of a bug in Scrimp LB";
+    if (!outcome) log_error(error);
+    if (ended.mapped().done) ended.mapped().done(outcome, error);
 }
 
 void FileThread::report_hang() {

@@ -53,7 +53,7 @@ class FileThread {
 
     /// Does `work`, which returns a Result, after all that was given before. Then calls `done` with
     /// the outcome, from the loop. `done` gets an error instead if `longest` passes first, which
-    /// does not end the work, or if `queue_max` pieces wait already.
+    /// does not end the work, if `queue_max` pieces wait already, or if the work throws.
     template <class Work, class Answer = std::invoke_result_t<Work>>
     void run(Work work, std::type_identity_t<std::function<void(Answer)>> done,
              std::optional<Duration> longest = std::nullopt) {
@@ -86,6 +86,7 @@ class FileThread {
         std::unique_ptr<DeadlineTimer> patience{};
     };
 
+    static Outcome outcome_of(const Task& task);
     void start();
     void add(Task task, Done done, std::optional<Duration> longest);
     void refuse(Done done);

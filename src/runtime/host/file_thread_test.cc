@@ -5,6 +5,7 @@
 #include <atomic>
 #include <future>
 #include <memory>
+#include <stdexcept>
 #include <string>
 
 #include "runtime/loop/loop_test.h"
@@ -51,6 +52,14 @@ class FileThreadTest : public testing::Test {
     std::shared_future<void> answer_ = disk_.get_future().share();
     bool answers_ = false;
 };
+
+TEST_F(FileThreadTest, reports_an_exception_of_the_work_and_continues) {
+    thread_->run(
+        []() -> Result<void> { throw std::out_of_range("a bug"); },
+        [this](const Result<void>& outcome) { outcomes_ += outcome.error().message + ";"; });
+    run("next");
+    EXPECT_TRUE(comes("work on the disk with /srv failed because of a bug in Scrimp LB;next;"));
+}
 
 TEST_F(FileThreadTest, works_in_order_and_keeps_the_loop_running_until_then) {
     for (const char* name : {"a", "b", "c"}) run(name);
