@@ -1,10 +1,14 @@
 """A page with Early Hints opens over HTTP/2, also behind an nginx that does not know them."""
 
 import contextlib
+import os
+import pathlib
+import resource
 import socket
 import unittest
 
 from harness.cached_site import BLOG, CachedSiteCase, page
+from harness.fleet import PATIENCE, VISITOR, FleetCase, Server
 from harness.http2 import Visits
 from harness.wait import wait_until
 
@@ -46,6 +50,44 @@ class EarlyHints(CachedSiteCase):
             self.assertEqual(self.get(page(), method=method).status, 200, "without the node")
         self.cluster.balancer.start()
         wait_until(lambda: self.opens(url), 30, "the page opens again")
+
+
+class HungBackends(FleetCase):
+    def test_they_leave_descriptors_for_commands_and_slots_for_other_sites(self):
+        _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (min(files_max, 8192), files_max))
+        lb = self.balancer()
+        lb.node.stop()
+        # A node resumes the sockets of the backends that have sent hints.
+        servers = [Server(f"app{port}", VISITOR, port) for port in (3000, 3001, 3002)]
+        folder = pathlib.Path(lb.config["state-dir"], "hold.sock.hints")
+        folder.mkdir()
+        for server in servers:
+            server.start()
+            self.addCleanup(server.stop)
+            self.addCleanup(server.thaw)
+            (folder / f"{VISITOR}:{server.port}").touch()
+        lb.start()
+        resource.prlimit(lb.node.pid, resource.RLIMIT_NOFILE, (1100, 1100))
+
+        def request(server, path):
+            connection = self.enterContext(socket.socket(socket.AF_UNIX))
+            connection.connect(f"{folder}/{VISITOR}:{server.port}")
+            connection.settimeout(PATIENCE)
+            connection.sendall(f"GET {path} HTTP/1.1\r\n\r\n".encode())
+            return connection
+
+        waiting = [request(server, "/hold") for server in servers[:2] for _ in range(300)]
+        wait_until(lambda: sum(each.count("/hold") for each in servers) >= 340, PATIENCE,
+                   "the hung backends have their share of the requests")
+        self.assertIn(b" 200 ", request(servers[2], "/").recv(100))
+        self.assertLess(len(os.listdir(f"/proc/{lb.node.pid}/fd")), 800)
+        lb.must("members")
+        for server in servers:
+            server.thaw()
+        for connection in waiting:
+            self.assertIn(b" 200 ", connection.recv(100))
+            connection.close()
 
 
 if __name__ == "__main__":

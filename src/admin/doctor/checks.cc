@@ -255,7 +255,7 @@ constexpr std::uint64_t memory_least = std::uint64_t{128} << 20;
 
 /// 128 streams of gossip, 16 requests on the admin socket, and a check with two pipes for each of a
 /// hundred applications. The kernel's usual limit is 1024.
-constexpr std::uint64_t files_least = 512;
+constexpr std::uint64_t files_least = 4096;
 
 constexpr std::string_view unit_name = "scrimplb.service";
 
@@ -288,7 +288,7 @@ Diagnoses judge_resources(const ResourceFacts& resources) {
     const std::string files = std::to_string(resources.files_max) + " open files";
     if (resources.files_max < files_least) {
         found.push_back({"open-files", Verdict::Warning, "the node may have only " + files,
-                         "raise the limit: LimitNOFILE=1024 in the unit, or ulimit -n 1024"});
+                         "raise the limit: LimitNOFILE=16384 in the unit, or ulimit -n 16384"});
     } else {
         found.push_back({"open-files", Verdict::Ok, "the node may have " + files});
     }

@@ -209,10 +209,10 @@ TEST(DoctorHost, judges_the_machine) {
     EXPECT_EQ(judge_clock(true).verdict, Verdict::Ok);
     EXPECT_EQ(judge_clock(false).verdict, Verdict::Warning);
     EXPECT_EQ(judge_clock({}).verdict, Verdict::Unknown);
-    EXPECT_EQ(worst_of(judge_resources({.memory_bytes = 1 << 30, .files_max = 1024})), Verdict::Ok);
-    EXPECT_EQ(fault_in(judge_resources({.memory_bytes = 1 << 20, .files_max = 1024})).check,
+    EXPECT_EQ(worst_of(judge_resources({.memory_bytes = 1 << 30, .files_max = 4096})), Verdict::Ok);
+    EXPECT_EQ(fault_in(judge_resources({.memory_bytes = 1 << 20, .files_max = 4096})).check,
               "memory");
-    EXPECT_EQ(fault_in(judge_resources({.memory_bytes = 1 << 30, .files_max = 64})).check,
+    EXPECT_EQ(fault_in(judge_resources({.memory_bytes = 1 << 30, .files_max = 1024})).check,
               "open-files");
     EXPECT_TRUE(judge_ipv6({}).empty()) << "nobody needs it";
     const std::vector<std::string> needed = {"bind-address is fd00::7"};

@@ -15,6 +15,7 @@
 #include <boost/asio/write.hpp>
 
 #include "proxy/generator/early_hints.h"
+#include "runtime/host/descriptor.h"
 #include "runtime/host/log.h"
 #include "runtime/loop/socket_address.h"
 
@@ -25,8 +26,13 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 
 constexpr std::size_t relayed_backends_max = 64;
-/// For each backend. Further connections wait, so that the node keeps its memory and descriptors.
-constexpr long relayed_connections_max = 256;
+/// The limit for all backends together, so that the node keeps its memory and descriptors.
+constexpr std::size_t relayed_requests_max = 512;
+/// The kernel's socket buffers count as the node's memory, and can grow to megabytes. Only this
+/// many requests get such buffers. The others get small ones, which the kernel doubles.
+constexpr std::size_t unthrottled_requests_max = 4;
+constexpr int small_receive_buffer_bytes = 32 << 10;
+constexpr int small_send_buffer_bytes = 16 << 10;
 constexpr std::size_t interim_bytes_max = std::size_t{64} << 10;
 
 /// One request and its response. It ends when either side closes.
@@ -38,7 +44,16 @@ class RelayedRequest : public std::enable_shared_from_this<RelayedRequest> {
           backend_{Socket(proxy.get_executor())},
           proxy_{std::move(proxy)} {}
 
-    void start(const Endpoint& backend) {
+    void start(const Endpoint& backend, bool has_small_buffers) {
+        const auto address = runtime::socket_endpoint<asio::ip::tcp>(backend, false);
+        error_code unreported;  // The connection then fails too.
+        backend_.socket.open(address.protocol(), unreported);
+        for (Socket* const each : {&backend_.socket, &proxy_.socket}) {
+            each->non_blocking(true, unreported);
+            if (!has_small_buffers) continue;
+            each->set_option(Socket::receive_buffer_size(small_receive_buffer_bytes), unreported);
+            each->set_option(Socket::send_buffer_size(small_send_buffer_bytes), unreported);
+        }
         const auto connected = [self = shared_from_this()](const error_code& error) {
             if (error) return;
             error_code ignored;
@@ -46,8 +61,7 @@ class RelayedRequest : public std::enable_shared_from_this<RelayedRequest> {
             self->read(self->proxy_, self->backend_);
             self->read(self->backend_, self->proxy_);
         };
-        backend_.socket.async_connect(runtime::socket_endpoint<asio::ip::tcp>(backend, false),
-                                      connected);
+        backend_.socket.async_connect(address, connected);
     }
 
   private:
@@ -55,17 +69,19 @@ class RelayedRequest : public std::enable_shared_from_this<RelayedRequest> {
     struct Side {
         Socket socket;
         std::string received{};
-        std::array<char, 16384> chunk{};
     };
 
+    /// Waits before it reads, so that a waiting request needs no buffer.
     void read(Side& from, Side& to) {
-        const auto done = [self = shared_from_this(), &from, &to](const error_code& error,
-                                                                  std::size_t bytes) {
+        const auto done = [self = shared_from_this(), &from, &to](error_code error) {
+            std::array<char, 16384> chunk{};
+            const std::size_t bytes = error ? 0 : from.socket.read_some(asio::buffer(chunk), error);
+            if (error == asio::error::would_block) return self->read(from, to);
             if (error) return self->close();
-            from.received.append(from.chunk.data(), bytes);
+            from.received.append(chunk.data(), bytes);
             self->forward(from, to);
         };
-        from.socket.async_read_some(asio::buffer(from.chunk), done);
+        from.socket.async_wait(Socket::wait_read, done);
     }
 
     void forward(Side& from, Side& to) {
@@ -78,7 +94,7 @@ class RelayedRequest : public std::enable_shared_from_this<RelayedRequest> {
         }
         const auto done = [self = shared_from_this(), &from, &to](const error_code& error,
                                                                   std::size_t /*bytes*/) {
-            from.received.clear();
+            std::string().swap(from.received);
             // A backend that rejects an upload may still have a response.
             if (error && &to == &self->proxy_) return self->close();
             self->read(from, to);
@@ -100,16 +116,35 @@ class RelayedRequest : public std::enable_shared_from_this<RelayedRequest> {
 
 }  // namespace
 
-struct HintRelay::Listener : std::enable_shared_from_this<Listener> {
-    Listener(asio::io_context& loop, const Endpoint& to) : backend(to), socket(loop), pause(loop) {}
+struct HintRelay::Load {
+    /// At two descriptors for each request, the relay uses at most a quarter of the node's.
+    std::size_t requests_max = std::min(relayed_requests_max, runtime::descriptors_max() / 8);
+    std::size_t requests = 0;
+};
 
+struct HintRelay::Listener : std::enable_shared_from_this<Listener> {
+    Listener(asio::io_context& loop, const Endpoint& to, std::shared_ptr<Load> shared_load)
+        : backend(to), socket(loop), pause(loop), load(std::move(shared_load)) {}
+
+    /// A backend may have as many requests as the relay has free slots, so hung backends always
+    /// leave room for the others. Further connections wait in the kernel's queue.
     void accept() {
-        if (slots.use_count() > relayed_connections_max) return accept_later();
+        if (requests + load->requests >= load->requests_max) return accept_later();
         socket.async_accept([self = shared_from_this()](const error_code& error, auto proxy) {
             if (error) return self->accept_later();
-            std::make_shared<RelayedRequest>(std::move(proxy), self->slots)->start(self->backend);
+            const bool is_busy = self->load->requests >= unthrottled_requests_max;
+            std::make_shared<RelayedRequest>(std::move(proxy), self->take_slot())
+                ->start(self->backend, is_busy);
             self->accept();
         });
+    }
+    std::shared_ptr<void> take_slot() {
+        ++requests;
+        ++load->requests;
+        return {nullptr, [self = shared_from_this()](const void*) {
+                    --self->requests;
+                    --self->load->requests;
+                }};
     }
     void accept_later() {
         if (!socket.is_open()) return;
@@ -120,11 +155,12 @@ struct HintRelay::Listener : std::enable_shared_from_this<Listener> {
     Endpoint backend;
     asio::local::stream_protocol::acceptor socket;
     asio::steady_timer pause;
-    std::shared_ptr<void> slots = std::make_shared<char>();  ///< Its owners are counted.
+    std::shared_ptr<Load> load;
+    std::size_t requests = 0;
 };
 
 HintRelay::HintRelay(asio::io_context& loop, std::string folder)
-    : loop_(loop), folder_(std::move(folder)) {
+    : loop_(loop), folder_(std::move(folder)), load_(std::make_shared<Load>()) {
     std::error_code ignored;
     for (const auto& entry : std::filesystem::directory_iterator(folder_, ignored)) {
         if (const auto backend = parse_endpoint(entry.path().filename().string()))
@@ -159,7 +195,7 @@ std::vector<Endpoint> HintRelay::backends() const {
 
 bool HintRelay::listen(const Endpoint& backend) {
     const std::string path = folder_ + backend.text();
-    auto& listener = listeners_[backend] = std::make_shared<Listener>(loop_, backend);
+    auto& listener = listeners_[backend] = std::make_shared<Listener>(loop_, backend, load_);
     // The proxy's workers run as another user.
     ::mkdir(folder_.c_str(), 0755);
     ::chmod(folder_.c_str(), 0755);

@@ -27,10 +27,12 @@ class HintRelay {
 
   private:
     struct Listener;
+    struct Load;
     bool listen(const Endpoint& backend);
 
     boost::asio::io_context& loop_;
     std::string folder_;
+    std::shared_ptr<Load> load_;  ///< Counts the requests of all listeners.
     /// Null if the socket could not be created.
     std::map<Endpoint, std::shared_ptr<Listener>> listeners_;
 };

@@ -16,6 +16,7 @@
 #include "app/state/migration.h"
 #include "app/state/state_directory.h"
 #include "runtime/host/command.h"
+#include "runtime/host/descriptor.h"
 #include "runtime/host/log.h"
 
 namespace scrimp::app {
@@ -98,6 +99,7 @@ void Daemon::run_actions() {
 int run_daemon(Config config) {
     runtime::set_log_level(config.log_level);
     runtime::write_log_in_background();
+    runtime::raise_descriptor_limit();
     // A write to a closed connection or pipe must fail, not kill the process.
     std::signal(SIGPIPE, SIG_IGN);
     // The parent process may ignore SIGCHLD, and we would inherit that. Then the exit status of

@@ -16,6 +16,7 @@
 #include "app/engines/engines.h"
 #include "problems/cluster_kinds.h"
 #include "runtime/host/command.h"
+#include "runtime/host/descriptor.h"
 #include "runtime/host/memory.h"
 #include "runtime/host/own_container.h"
 
@@ -70,7 +71,7 @@ std::optional<bool> clock_is_synchronised() {
     return (clock.status & STA_UNSYNC) == 0;
 }
 
-/// The limit of the running node, or of this process if there is none.
+/// The limit of the running node, or the one that a node started from here would have.
 std::uint64_t open_files_max(int process) {
     constexpr std::string_view label = "Max open files";
     std::ifstream in("/proc/" + std::to_string(process) + "/limits");
@@ -81,9 +82,7 @@ std::uint64_t open_files_max(int process) {
         // "unlimited" cannot be parsed as a number.
         return fields >> soft ? soft : std::uint64_t{RLIM_INFINITY};
     }
-    rlimit own{};
-    (void)getrlimit(RLIMIT_NOFILE, &own);
-    return own.rlim_cur;
+    return runtime::descriptors_max();
 }
 
 admin::Ipv6Facts ipv6_facts(const DoctorContext& context) {

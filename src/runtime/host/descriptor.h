@@ -1,8 +1,11 @@
-// Owns a file descriptor.
+// Owns a file descriptor, and manages this process's limit on descriptors.
 #pragma once
 
+#include <sys/resource.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <memory>
 #include <utility>
 
@@ -26,5 +29,21 @@ class Descriptor {
 };
 
 using SharedDescriptor = std::shared_ptr<const Descriptor>;
+
+/// Returns the limit that a node sets for itself. systemd's default of 1,024 is too low, because
+/// the requests that wait at all of a balancer's sockets together can need about 4,000 descriptors.
+[[nodiscard]] inline std::size_t descriptors_max() {
+    constexpr rlim_t wanted = 16'384;
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    return std::clamp(wanted, limit.rlim_cur, limit.rlim_max);
+}
+
+inline void raise_descriptor_limit() {
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    limit.rlim_cur = descriptors_max();
+    ::setrlimit(RLIMIT_NOFILE, &limit);
+}
 
 }  // namespace scrimp::runtime
