@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/sorted.h"
+
 namespace scrimp {
 namespace {
 
@@ -189,6 +191,31 @@ Result<Network> parse_network(std::string_view text) {
 Network network_of(const Endpoint& address, int prefix) {
     prefix = std::clamp(prefix, 0, bits_of(address));
     return {masked(address, prefix), prefix};
+}
+
+std::vector<Network> networks_without(std::span<const Network> networks,
+                                      std::span<const Network> excluded) {
+    std::vector<Network> parts;
+    // A network is halved until each part is either excluded, or free of excluded addresses.
+    for (std::vector<Network> open(networks.begin(), networks.end()); !open.empty();) {
+        const Network network = open.back();
+        open.pop_back();
+        if (std::ranges::any_of(excluded, [&](const Network& it) { return it.includes(network); }))
+            continue;
+        if (std::ranges::none_of(excluded,
+                                 [&](const Network& it) { return network.includes(it); })) {
+            parts.push_back(network);
+            continue;
+        }
+        const auto bit =
+            static_cast<std::size_t>(network.prefix) + (network.base.is_ipv4() ? 96U : 0U);
+        Endpoint upper = network.base;
+        upper.ip.at(bit / 8) |= static_cast<std::uint8_t>(0x80U >> (bit % 8));
+        open.push_back({network.base, network.prefix + 1});
+        open.push_back({upper, network.prefix + 1});
+    }
+    sort_and_deduplicate(parts);
+    return parts;
 }
 
 bool is_allowed(const Endpoint& address, std::span<const Network> networks) {

@@ -59,6 +59,9 @@ struct Network {
 
     /// The port does not matter. An IPv6 network contains no IPv4 addresses, not even ::/0.
     [[nodiscard]] bool contains(const Endpoint& address) const;
+    [[nodiscard]] bool includes(const Network& other) const {
+        return prefix <= other.prefix && contains(other.base);
+    }
     [[nodiscard]] std::string text() const;
     friend auto operator<=>(const Network&, const Network&) = default;
 };
@@ -69,6 +72,15 @@ struct Network {
 
 /// The network of an address with a prefix of that many bits.
 [[nodiscard]] Network network_of(const Endpoint& address, int prefix);
+
+/// The network that contains only this address.
+[[nodiscard]] inline Network network_of_one(const Endpoint& address) {
+    return network_of(address, address.is_ipv4() ? 32 : 128);
+}
+
+/// Returns the sorted networks that cover `networks`, but no address of `excluded`.
+[[nodiscard]] std::vector<Network> networks_without(std::span<const Network> networks,
+                                                    std::span<const Network> excluded);
 
 /// Whether one of the networks contains the address. An empty list allows every address.
 [[nodiscard]] bool is_allowed(const Endpoint& address, std::span<const Network> networks);

@@ -125,7 +125,8 @@ inline constexpr ProblemKind option_superseded{
 
 inline constexpr ProblemKind lan_rejected{
     "lan-rejected", ProblemSeverity::Note, "`allow` rejects devices in the local network",
-    "They use IPv6, which the word [`lan`](access-control.md#the-local-network) covers."};
+    "They use IPv6, which the word [`lan`](access-control.md#the-local-network) covers, or the "
+    "router hides them behind [its own address](access-control.md#the-routers-address)."};
 
 inline constexpr ProblemKind option_conflict{"option-conflict", ProblemSeverity::Warning,
                                              "An option was changed on two machines at once",

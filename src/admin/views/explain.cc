@@ -13,6 +13,7 @@
 #include "admin/views/traffic.h"
 #include "base/strings.h"
 #include "problems/cluster_kinds.h"
+#include "problems/site_kinds.h"
 #include "service/table/places.h"
 #include "service/table/route_matcher.h"
 #include "text/dates.h"
@@ -156,6 +157,10 @@ Explanation explain_route(const ExplainSources& known, const RouteRow& route, co
     }
     if (!site.guards.empty())
         made.findings.push_back({.about = "guards", .sentence = shortened_list(site.guards)});
+    for (const ReportedProblem& each : known.status.judged.problems) {
+        if (each.problem.is(problems::lan_rejected) && each.problem.subject == site.name)
+            made.findings.push_back({.about = "allow", .sentence = each.problem.text()});
+    }
     if (!site.cache_note.empty())
         made.findings.push_back({.about = "cache", .sentence = site.cache_note});
     if (route.certified_until) {

@@ -150,7 +150,8 @@ std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all;
     for (std::vector<Problem> part :
          {proxy_.problems(), generations_.problems(), routes_.problems(), folders_.problems(),
-          connection_limit_.problems(), lockouts_.problems(), log_relay_.problems()})
+          connection_limit_.problems(), lockouts_.problems(), log_relay_.problems(),
+          router_watch_.problems()})
         std::ranges::move(part, std::back_inserter(all));
     return all;
 }

@@ -24,6 +24,7 @@
 #include "app/balancer/proxy_driver.h"
 #include "app/balancer/registry_driver.h"
 #include "app/balancer/request_log.h"
+#include "app/balancer/router_watch.h"
 #include "app/balancer/running_requests.h"
 #include "app/cluster/session.h"
 
@@ -68,6 +69,7 @@ class Balancer {
     [[nodiscard]] LockoutDriver& lockouts() { return lockouts_; }
     [[nodiscard]] Generations& generations() { return generations_; }
     [[nodiscard]] RequestLog& request_log() { return request_log_; }
+    [[nodiscard]] RouterWatch& router_watch() { return router_watch_; }
     [[nodiscard]] const LogRelay& log_relay() const { return log_relay_; }
     [[nodiscard]] const OpeningLog& openings() const { return openings_; }
     [[nodiscard]] const ConnectionLimitWatch& connection_limit() const { return connection_limit_; }
@@ -101,6 +103,7 @@ class Balancer {
     HtaccessGate htaccess_;
     ProxyTraffic traffic_;
     RunningRequests running_requests_;
+    RouterWatch router_watch_{registry(), request_log_};
 };
 
 }  // namespace scrimp::app

@@ -1,9 +1,12 @@
 #include "app/balancer/host_network.h"
 
+#include <algorithm>
+#include <bit>
 #include <fstream>
 #include <iterator>
 #include <sstream>
 
+#include "base/bytes.h"
 #include "providers/providers.h"
 
 namespace scrimp::app {
@@ -21,24 +24,40 @@ std::vector<std::vector<std::string>> read_proc_table(const char* path) {
     return rows;
 }
 
-std::vector<std::string> default_route_interfaces() {
+/// The kernel prints an IPv4 address as a number in the machine's byte order.
+void add_router(service::HostNetwork& host, const std::string& hex) {
+    Bytes bytes = parse_hex(hex).value_or(Bytes());
+    if (bytes.size() == 4 && std::endian::native == std::endian::little)
+        std::ranges::reverse(bytes);
+    if (const auto router = endpoint_from_bytes(bytes, 0)) host.routers.push_back(*router);
+}
+
+service::HostNetwork read_default_routes() {
+    constexpr std::size_t ipv4_gateway_column = 2;
     constexpr std::size_t ipv4_mask_column = 7;
-    std::vector<std::string> names;
+    constexpr std::size_t ipv6_prefix_column = 1;
+    constexpr std::size_t ipv6_gateway_column = 4;
+    service::HostNetwork host;
     for (const auto& row : read_proc_table("/proc/net/route")) {
-        if (row.size() > ipv4_mask_column && row[ipv4_mask_column] == "00000000")
-            names.push_back(row.front());
+        if (row.size() <= ipv4_mask_column || row[ipv4_mask_column] != "00000000") continue;
+        host.default_interfaces.push_back(row.front());
+        add_router(host, row[ipv4_gateway_column]);
     }
-    // The second column is the prefix length. The kernel's route that rejects packets is on `lo`.
     for (const auto& row : read_proc_table("/proc/net/ipv6_route")) {
-        if (row.size() > 1 && row[1] == "00" && row.back() != "lo") names.push_back(row.back());
+        // The kernel's route that rejects packets is on `lo`.
+        if (row.size() <= ipv6_gateway_column || row[ipv6_prefix_column] != "00" ||
+            row.back() == "lo")
+            continue;
+        host.default_interfaces.push_back(row.back());
+        add_router(host, row[ipv6_gateway_column]);
     }
-    return names;
+    return host;
 }
 
 }  // namespace
 
 service::HostNetwork read_host_network() {
-    service::HostNetwork host{.default_interfaces = default_route_interfaces()};
+    service::HostNetwork host = read_default_routes();
     for (const providers::InterfaceAddress& each :
          providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>())) {
         if (each.up && each.global && each.lasting)

@@ -288,7 +288,9 @@ std::vector<Problem> RegistryDriver::problems() const {
 void RegistryDriver::probe_host() {
     registry_.set_host(runtime::now(), own_host(advertises_loopback_));
     registry_.configure(runtime::now(), [](service::RoutingSettings& settings) {
-        settings.local_networks = service::local_networks(read_host_network());
+        const service::HostNetwork host = read_host_network();
+        settings.local_networks = service::local_networks(host);
+        settings.local_routers = service::local_routers(host);
     });
 }
 

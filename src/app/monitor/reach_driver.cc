@@ -47,8 +47,9 @@ ReachDriver::ReachDriver(const Parts& parts)
     };
     runtime::report_loss(runtime::state::checks, path_,
                          runtime::inspect_stored(runtime::state::checks, path_, restore));
-    parts_.router.get_later("/v1/checks",
-                            [this](const auto&, const auto& reply) { handle_request(reply); });
+    parts_.router.get_later("/v1/checks", [this](const auto&, const auto& reply) {
+        parts_.router_watch.check([this, reply] { handle_request(reply); });
+    });
 }
 
 void ReachDriver::touch() {

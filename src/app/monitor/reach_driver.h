@@ -12,6 +12,7 @@
 #include "admin/reach/reach_watch.h"
 #include "app/api/router.h"
 #include "app/balancer/proxy_driver.h"
+#include "app/balancer/router_watch.h"
 #include "app/https/acme_driver.h"
 #include "runtime/drivers/peer_calls.h"
 #include "runtime/host/command.h"
@@ -29,6 +30,7 @@ class ReachDriver {
         runtime::FileThread& helper_calls;  ///< Runs the calls of the root helper.
         const service::Registry& registry;
         const ProxyDriver& proxy;
+        RouterWatch& router_watch;
         AcmeDriver& acme;
         runtime::PeerCalls& calls;
         std::function<bool()> has_other_balancers;  ///< Offline balancers count too.

@@ -14,18 +14,14 @@ using Credentials = std::vector<Credential>;
 using LoginOption = std::optional<ForwardAuth>;
 using LinkOption = std::optional<std::vector<ShareLink>>;
 
-bool is_within(const Network& inner, const Network& outer) {
-    return inner.prefix >= outer.prefix && outer.contains(inner.base);
-}
-
 /// The intersection. Two networks either contain one another or have nothing in common.
 Networks in_both(const Networks& a, const Networks& b) {
     Networks common;
     for (const Network& one : a) {
         for (const Network& other : b) {
-            if (is_within(one, other)) {
+            if (other.includes(one)) {
                 common.push_back(one);
-            } else if (is_within(other, one)) {
+            } else if (one.includes(other)) {
                 common.push_back(other);
             }
         }
@@ -51,7 +47,7 @@ std::vector<Value> shared_by(const std::vector<Value>& a, const std::vector<Valu
 bool covers(const Networks& outer, const Networks& inner) {
     return std::ranges::all_of(inner, [&](const Network& each) {
         return std::ranges::any_of(outer,
-                                   [&](const Network& around) { return is_within(each, around); });
+                                   [&](const Network& around) { return around.includes(each); });
     });
 }
 

@@ -29,6 +29,7 @@ struct RoutingSettings {
     bool verifies_targets = false;  ///< The program runs the checks of TrustedTargets.
     Shared<std::vector<Network>> bans{};
     std::vector<Network> local_networks{};  ///< See service/table/lan.h.
+    std::vector<Network> local_routers{};
     friend bool operator==(const RoutingSettings&, const RoutingSettings&) = default;
 };
 

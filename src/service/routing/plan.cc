@@ -138,7 +138,10 @@ RoutingPlan plan_routes(const RoutingFacts& facts,
     plan_caches(planning, claims, table, is_guarded);
     table.has_closed_guards = std::ranges::any_of(table.closed, is_guarded);
     table.bans = facts.settings.bans;
-    if (uses_lan(table)) table.local_networks = facts.settings.local_networks;
+    if (uses_lan(table)) {
+        table.local_networks =
+            networks_without(facts.settings.local_networks, facts.settings.local_routers);
+    }
 
     RoutingPlan& plan = planning.plan;
     plan.table = with_revision(std::move(table), previous);

@@ -13,7 +13,7 @@ namespace {
 /// Home routers use /24, and a few use /22. Hosting providers put their customers into larger ones.
 constexpr int lan_prefix_min = 22;
 constexpr int ipv6_subnet_prefix = 64;
-/// Keeps a resolved list far below guard_networks_max.
+/// Limits a resolved list, in which a network without its router has up to 64 parts.
 constexpr std::size_t local_networks_max = 16;
 
 /// These clouds give a server a private address behind NAT, as a home router does.
@@ -62,6 +62,16 @@ std::vector<Network> local_networks(const HostNetwork& host) {
     return networks;
 }
 
+std::vector<Network> local_routers(const HostNetwork& host) {
+    const std::vector<Network> local = local_networks(host);
+    std::vector<Network> routers;
+    for (const Endpoint& each : host.routers) {
+        if (!local.empty() && is_allowed(each, local)) routers.push_back(network_of_one(each));
+    }
+    sort_and_deduplicate(routers);
+    return routers;
+}
+
 bool allows_lan(const Options& options) {
     return std::ranges::binary_search(options.allow, lan_network);
 }
@@ -85,6 +95,12 @@ RoutingTable with_lan_resolved(RoutingTable table) {
         });
     }
     return table;
+}
+
+bool is_left_out_of_lan(const Options& options, const Network& router) {
+    const auto has_router = [&router](const Network& each) { return each.includes(router); };
+    return allows_lan(options) && std::ranges::none_of(options.allow, has_router) &&
+           std::ranges::none_of(options.deny, has_router);
 }
 
 std::vector<Network> rejected_local_networks(const Options& options,

@@ -26,6 +26,20 @@ TEST(LocalNetworks, are_those_of_the_interface_that_leads_to_the_router) {
     EXPECT_EQ(local_text(home), "");
 }
 
+TEST(LocalNetworks, can_be_listed_without_their_routers) {
+    const HostNetwork home{.addresses = {host_address("eth0", "192.168.1.20", 24),
+                                         host_address("eth0", "2001:db8:1::20", 64)},
+                           .default_interfaces = {"eth0"},
+                           .routers = {parse_ip("192.168.1.1").value(), parse_ip("fe80::1").value(),
+                                       parse_ip("2001:db8:1::1").value()}};
+    const std::vector<Network> lan = networks_without(local_networks(home), local_routers(home));
+    EXPECT_EQ(local_routers(home).size(), 2U);
+    for (int host = 0; host < 256; ++host) {
+        for (const char* const start : {"192.168.1.", "2001:db8:1::"})
+            EXPECT_EQ(is_allowed(parse_ip(start + std::to_string(host)).value(), lan), host != 1);
+    }
+}
+
 TEST(LocalNetworks, never_include_the_neighbors_of_a_rented_server) {
     for (const HostAddress& own :
          {host_address("eth0", "203.0.113.5", 24), host_address("eth0", "100.64.0.5", 24),
