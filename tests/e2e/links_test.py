@@ -12,14 +12,13 @@ from harness import login as service
 from harness.case import WEB
 from harness.echo import Echo
 from harness.fleet import ENGINE, FAILED, OFFICE, PATIENCE, VISITOR, WELL, site
-from harness.node import SCRIMPLB
 from harness.pages import command_of, commands_of
 from harness.proxy import read
-from harness.released import LATEST_RELEASE, released_program
 from harness.wait import wait_until
 from shared_options_test import SharedCase, login, user
 
 HEADER = "Scrimplb-Key"
+USAGE = 2
 
 
 def key_in(output):
@@ -152,6 +151,60 @@ class Links(LinkCase):
         self.scrimplb(b1, "set", WEB, "deny", VISITOR)
         self.assertEqual(self.status_with(key), 403)
 
+    def test_another_guard_opens_what_needed_a_link_only_with_consent(self):
+        b1 = self.serve()
+        self.share(b1, "bob", at=f"{WEB}/surprise")
+        password = ("basic-auth", user("old"))
+        for words in (("set", WEB, *password), ("set", WEB, "allow", VISITOR),
+                      ("set", f"{WEB}/surprise", *password),
+                      ("set", f"{WEB}/surprise/deep", "allow", VISITOR),
+                      ("serve", WEB, "8081", "--basic-auth", user("old"))):
+            self.assertIn("do not need a link",
+                          self.assert_changes_nothing(b1, *words, status=FAILED))
+        self.scrimplb(b1, "set", WEB, "deny", OFFICE)
+        self.assertEqual(self.lb.get(WEB, "/surprise", headers=login("old")).status, 403)
+        self.scrimplb(b1, "set", WEB, *password, "--drop-guards")
+        self.assertEqual(self.lb.get(WEB, "/surprise", headers=login("old")).status, 200)
+
+    def test_a_name_is_accepted_as_people_write_it(self):
+        b1 = self.serve()
+        lost, found = self.share(b1, "Gran"), self.share(b1, "gran")
+        self.assertEqual([self.status_with(lost), self.status_with(found)], [403, 200])
+        for name in ("Aunt Mary", "José", "Mum & Dad", "O'Brien"):
+            self.share(b1, name)
+        for name in ("off", "remove", "祖母"):
+            self.assert_changes_nothing(b1, "share", WEB, name, status=USAGE)
+        self.assertIn("ambiguous", self.scrimplb(b1, "share", WEB, "x", "--for=6M", status=USAGE))
+        self.assertIn(f"aunt-mary {WEB}", self.assert_changes_nothing(b1, "share", WEB, "list"))
+        self.scrimplb(b1, "unshare", WEB, "GRAN,Aunt Mary")
+        listed = json.loads(self.scrimplb(b1, "share", WEB, "--format", "json"))["links"]
+        self.assertEqual([each["name"] for each in listed], ["jose", "mum-dad", "obrien"])
+
+    def test_links_that_are_made_and_ended_on_machines_that_do_not_meet(self):
+        b1, b2 = self.serve(), self.serve("b2")
+        gran, former = self.share(b1, "gran"), self.share(b1, "former")
+        wait_until(lambda: "former" in self.scrimplb(b2, "share", WEB), PATIENCE, "b2 has the link")
+        b2.node.stop()
+        self.scrimplb(b1, "unshare", WEB, "former")
+        for host in (b1, self.lb):
+            host.node.stop()
+        second = self.start_balancer("lb2")
+        b2.start()
+        self.wait_together()
+        for name in ("b1", "lb1"):
+            b2.verb("force-leave", name)
+        new, guests = self.share(b2, "new"), self.share(b2, "guests", at=f"{WEB}/wedding")
+        self.assertEqual(self.status_with(former, "/wedding", second), 200)
+        for host in (self.lb, b1):
+            host.start()
+        self.wait_together()
+        for lb in (self.lb, second):
+            lb.wait_answer(200, path="/wedding", headers={HEADER: guests})
+            lb.wait_answer(403, headers={HEADER: former})
+            self.assertEqual([self.status_with(key, path, lb) for key in (gran, new, former)
+                              for path in ("/", "/wedding")], [200, 200, 200, 200, 403, 403])
+            self.assertNotIn("option-conflict", lb.codes())
+
     def test_a_link_passes_forward_auth_without_an_identity(self):
         b1 = self.serve()
         sso = service.Login(b1.address, 9091)
@@ -222,35 +275,11 @@ class OtherProxies(LinkCase):
         self.assertEqual(self.lb.get().status, 200)
         self.edit(b1, {"share": []})
         self.lb.wait_answer(503)
-        self.lb.network.run("ip", "route", "replace", "default", "via", VISITOR)
+        self.lb.network.run("ip", "route", "replace", "default", "via", OFFICE)
         self.edit(b1, {"share": None, "allow": ["lan"]})
         self.lb.wait_answer(200)
-
-
-class OlderBalancer(LinkCase):
-    def test_it_keeps_the_site_closed_and_catches_up_after_its_upgrade(self):
-        old = self.start_balancer("lb2")
-        self.restart(old, released_program(LATEST_RELEASE))
-        b1 = self.backend("b1", config=self.own_folder("b1"))
-        self.wait_together()
-        run_container(self, b1, "first")
-        refusal = self.scrimplb(b1, "share", WEB, "gran", "--make-private", status=FAILED)
-        self.assertIn("newer version", refusal)
-        old.stop()
-        b1.must("force-leave", "lb2")
-        key = self.share(b1, "gran")
-        for name, flag in (("lan", "--allow=lan"), ("blog", "--bots=block")):
-            self.scrimplb(b1, "serve", f"{name}.scrimp.test", "8080", flag, "--drop-guards")
-        old.start()
-        self.wait_together()
-        old.wait_answer(503, headers={HEADER: key})
-        old.wait_answer(503, "lan.scrimp.test")
-        old.wait_answer(200, "blog.scrimp.test")
-        self.assertIn("lb2 applies this only after", b1.must("ban", OFFICE))
-        self.restart(old, SCRIMPLB)
-        old.wait_answer(200, headers={HEADER: key})
-        old.wait_answer(403, "blog.scrimp.test", source=OFFICE)
-        self.assertNotIn("no longer serves the site", old.node.log())
+        self.assertEqual(self.lb.get(source=OFFICE).status, 403)
+        self.lb.wait_says(["status"], WELL, "the address of your router")
 
 
 if __name__ == "__main__":

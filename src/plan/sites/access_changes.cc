@@ -80,6 +80,16 @@ bool allows_all(const Options& options) {
     return std::ranges::count(options.allow, 0, &Network::prefix) > 0;
 }
 
+bool is_allow_or_login_key(std::string_view name) {
+    namespace key = service::option_key;
+    return name == key::allow || name == key::basic_auth || name == key::forward_auth;
+}
+
+bool adds_way_past_links(const Options& after, const Options& before) {
+    return needs_link(before) && !refuses_everybody(before) && has_allow_or_login(after) &&
+           !refuses_everybody(after);
+}
+
 std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSample& sample) {
     const RouteMatcher* const before = sample.before;
     const RouteMatcher* const after = sample.after;
@@ -100,6 +110,10 @@ std::optional<AccessChange> compare_sample(const SiteKey& host, const RouteSampl
     if (change.before == change.after) change.after += " (changed)";
     if (before != nullptr && is_served) {
         change.weakened = weakened_keys(after->options(), before->options());
+        if (adds_way_past_links(after->options(), before->options())) {
+            std::erase_if(change.weakened, is_allow_or_login_key);
+            change.weakened.emplace_back(link_requirement);
+        }
         const std::vector<std::string_view> missing =
             service::missing_guards(after->options(), before->options());
         change.loses_guard =

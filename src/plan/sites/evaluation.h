@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "plan/sites/cache_changes.h"
@@ -54,6 +55,11 @@ struct LabeledSite {
     std::string label{};  ///< As site_text() writes it.
     friend auto operator<=>(const LabeledSite&, const LabeledSite&) = default;
 };
+
+/// Appears in AccessChange::weakened if a site that needed a link gets another way in, such as a
+/// password. It is not the key of an option, so no command can name it, and it always needs
+/// consent.
+inline constexpr std::string_view link_requirement = "links";
 
 /// A site whose visitors change.
 struct AccessChange {

@@ -75,6 +75,7 @@ void add_findings(std::span<const NamedSite> named, const Evaluation& evaluation
         if (keys.empty()) continue;
         if (review.unbanned_site.empty() && std::ranges::count(keys, service::option_key::deny) > 0)
             review.unbanned_site = change.site.label;
+        review.opens_linked_site |= std::ranges::count(keys, link_requirement) > 0;
         review.openings.push_back(
             fmt::format("{} is no longer protected by {} as before ({} -> {})", change.site.label,
                         shortened_list(keys), change.before, change.after));
@@ -123,6 +124,8 @@ std::string advice_against_opening(SiteVerb verb, const Review& review, bool dro
                "and keeps the guards. " +
                accept;
     }
+    if (review.opens_linked_site && verb != SiteVerb::Unserve)
+        return "Visitors who pass a password or an `allow` list do not need a link. " + accept;
     if (verb == SiteVerb::Serve)
         return "To keep the protection, give this command the same guards. " + accept;
     if (verb == SiteVerb::Unserve)

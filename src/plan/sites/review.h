@@ -24,6 +24,7 @@ struct Review {
     std::vector<std::string> lost_logins{};  ///< Other sites that would close.
     std::vector<std::string> unchecked{};    ///< What could not be checked, and why.
     std::string unbanned_site{};             ///< The first site among `openings` that loses a ban.
+    bool opens_linked_site = false;          ///< One of `openings` has needed a link until now.
     std::string caches{};                    ///< See cache_changes_text().
 };
 

@@ -33,8 +33,12 @@ Problem conflict_problem(const service::OptionInForce& option) {
             fmt::format("The option {} of {} was changed concurrently on {}{}.", option.change.key,
                         site, shortened_list(option.conflicting),
                         option.rejects_everybody ? ", so the site rejects every client" : ""),
-            fmt::format("Run `scrimplb set {} {} VALUE` on one of its backends.", site,
-                        option.change.key)};
+            option.change.key == service::option_key::share
+                ? fmt::format("On one of its backends, check the links with `scrimplb share {0}`, "
+                              "and replace a missing one with `scrimplb share {0} NAME`.",
+                              site)
+                : fmt::format("Run `scrimplb set {} {} VALUE` on one of its backends.", site,
+                              option.change.key)};
 }
 
 /// Returns this machine's values that are not in force, by their site as commands spell it.

@@ -143,6 +143,19 @@ void change_inner_path(const std::string& name, const TargetPath& parent, Target
     path.options = std::move(result);
 }
 
+/// A path's list begins as a copy of the site's, which a machine that was cut off may have made
+/// after one of those links had ended.
+void drop_ended_links(const TargetPaths& paths, std::string_view name, Options& options) {
+    for (const std::string_view around : paths_around(name)) {
+        const auto outer = paths.find(around);
+        if (!options.share || around == name || outer == paths.end()) continue;
+        const auto found = outer->second.changes.find(option_key::share);
+        if (found == outer->second.changes.end() || found->second->change.is_unset()) continue;
+        const OptionHistory& history = found->second->change.history;
+        std::erase_if(*options.share, [&](const ShareLink& each) { return history.revokes(each); });
+    }
+}
+
 void change_paths(const Application& target, TargetPaths& paths,
                   std::vector<SupersededOption>& superseded) {
     for (auto& [name, path] : paths) {
@@ -160,6 +173,7 @@ void change_paths(const Application& target, TargetPaths& paths,
                    (parent == nullptr && change.is_inner && change.is_unset());
         });
         parent == nullptr ? change_outer_path(path) : change_inner_path(name, *parent, path);
+        drop_ended_links(paths, name, path.options);
         for (const auto& [key, found] : path.changes) {
             const OptionChange& change = found->change;
             const Options own = only_option(key, *source.options);
@@ -204,8 +218,10 @@ void add_rejoined(const std::map<Application, TargetPaths>& targets,
     for (const auto& [key, paths] : joined) applications.push_back(with_paths(key.second, paths));
 }
 
+/// An outdated balancer would open a site whose guard it ignores.
 bool has_unreadable_guard(const Options& options) {
-    return guard_level(options) > balancer_level_min;
+    constexpr std::uint64_t level_of_version_0_5 = 8;
+    return guard_level(options) > level_of_version_0_5;
 }
 
 /// Marks the applications from which version 0.5.0 would serve `site`.

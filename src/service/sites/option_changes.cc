@@ -10,6 +10,7 @@
 #include "service/application/access_control.h"
 #include "service/application/metadata.h"
 #include "service/application/options_json.h"
+#include "service/sites/link_merge.h"
 #include "service/table/places.h"
 #include "text/dates.h"
 
@@ -69,8 +70,15 @@ OptionInForce resolve_concurrent(std::vector<const OptionChange*> changes) {
         return each->has_effect_of(result.change);
     };
     if (std::ranges::all_of(changes, agrees)) return result;
+    const std::vector<const OptionChange*> all = changes;
     std::erase_if(changes, [](const OptionChange* each) { return !has_guard(each->value()); });
-    if (!changes.empty()) {
+    if (!changes.empty() && result.change.key == option_key::share) {
+        const MergedLinks merged = merge_concurrent_links(all);
+        result = {*changes.front()};
+        SharedOptions& options = result.change.application.options;
+        options = options.edited([&merged](Options& each) { each.share = merged.links; });
+        if (!merged.has_lost_link && changes == all) return result;
+    } else if (!changes.empty()) {
         result = strictest_of(changes);
     } else if (is_access_key(result.change.key)) {
         Options value{.paths = result.change.value().paths};
@@ -100,6 +108,11 @@ std::optional<OptionInForce> resolve_changes(const std::vector<OptionChange>& la
     OptionInForce result = resolve_concurrent(current.empty() ? changes : current);
     for (const OptionChange* const each : changes) {
         if (each->alone() == result.change.alone()) continue;
+        // A link that the merge has dropped must not return with a later merge.
+        if (each->key == option_key::share && result.change.value().share) {
+            history.add(each->key, digests_of(each->alone()), digests_of(result.change.alone()),
+                        ChangeSource::Serve);
+        }
         history.add(
             OptionHistory{.replaced = {{digests_of(each->alone()).value, ChangeSource::Serve}},
                           .is_complete = true});

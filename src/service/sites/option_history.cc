@@ -138,6 +138,10 @@ bool OptionHistory::has_replaced(const ValueDigests& value) const {
     return source_in(replaced, value.value).has_value();
 }
 
+bool OptionHistory::revokes(const ShareLink& link) const {
+    return source_in(revoked, entry_digest(link)).has_value();
+}
+
 bool OptionHistory::revokes_any(const ValueDigests& value) const {
     return std::ranges::any_of(
         value.entries, [this](const auto& each) { return source_in(revoked, each).has_value(); });
@@ -167,9 +171,8 @@ Options OptionHistory::in_force(std::string_view key, const Options& latest,
     // An edit relaxes a guard only when no other file has the stricter value.
     if (announced.share && !latest.share) {
         Options remaining = announced;
-        std::erase_if(remaining.share.value(), [this](const ShareLink& each) {
-            return source_in(revoked, entry_digest(each)).has_value();
-        });
+        std::erase_if(remaining.share.value(),
+                      [this](const ShareLink& each) { return revokes(each); });
         return remaining;
     }
     if (!allows_more(announced, latest)) return announced;

@@ -60,6 +60,7 @@ struct OptionHistory {
     void add(const OptionHistory& other);
     [[nodiscard]] std::optional<ChangeSource> replacer_of(const Options& value) const;
     [[nodiscard]] bool has_replaced(const ValueDigests& value) const;
+    [[nodiscard]] bool revokes(const ShareLink& link) const;
     [[nodiscard]] bool revokes_any(const ValueDigests& value) const;
     /// Returns the strongest source whose revocations an overflow may have dropped. A weaker source
     /// cannot relax the guard, because it might allow one of those clients again.

@@ -45,6 +45,23 @@ TEST(SiteMemory, takes_no_remembered_announcement_for_newer_than_the_record_of_a
     EXPECT_EQ(kept, std::vector<std::string>{"deny"});
 }
 
+TEST(SiteMemory, adds_the_twin_of_a_newer_guard_only_together_with_that_guard) {
+    const Application shared = parse_application(Json::parse(R"({"name": "blog",
+        "domains": ["blog.example"], "listen-port": "443", "application-port": "80",
+        "protocol": "http", "share": ["gran:0123456789abcdef0123456789abcdef"]})"))
+                                   .value();
+    SiteMemory first;
+    hear_b2(first, shared, true);
+    SiteRecords records = first.records();
+    ASSERT_EQ(std::erase_if(records.rules, [](auto& it) { return it.key == unreadable_rule; }), 1U);
+
+    SiteMemory second;
+    second.merge(records, [](const std::string&) { return true; });
+    hear_b2(second, shared, true);
+    ASSERT_EQ(second.records().rules.size(), 1U);
+    EXPECT_EQ(second.records().rules.front().key, "share");
+}
+
 TEST(SiteMemory, a_release_replaces_what_a_peer_recorded_earlier_in_the_same_second) {
     const Application blog = parse_application(Json::parse(R"({"name": "blog",
         "domains": ["blog.example"], "listen-port": "443", "application-port": "80",

@@ -21,8 +21,8 @@ namespace {
 
 using Announcer = SiteMemory::Announced;
 
-/// A guard above level 1 is also an unreadable rule, as it is in version 0.5.0. Otherwise
-/// the two versions would keep replacing each other's record.
+/// A guard above level 1 also has an unreadable rule as its twin, because version 0.6.0 would keep
+/// adding that rule to the record. This version accepts a record without the twin.
 std::vector<std::string_view> rule_keys(const Options& options, bool is_unreadable) {
     if (is_unreadable) return {unreadable_rule};
     std::vector<std::string_view> keys = guards_of(options);
@@ -328,20 +328,21 @@ struct SiteObserver {
     }
 };
 
-void record_announced_rule(const SiteMemory::Present& present, const Announcer& announced,
+/// Returns true if the rule has a new value or holder.
+bool record_announced_rule(const SiteMemory::Present& present, const Announcer& announced,
                            RuleRecord record, SiteState& site) {
     // The list of a remembered member may be older than the `release` that has cleared its guard.
     const auto change = site.changes.find(record.key);
     if (!announced.is_current && !site.rules.contains(record.key) && change != site.changes.end() &&
         change->second.in_force() == nullptr)
-        return;
+        return false;
     const auto [known, is_new] = site.rules.try_emplace(record.key, record);
     RuleRecord& rule = known->second;
     const std::string& member = *announced.member;
     site.served_as = announced.application->name;
     rule.is_announced = true;
     // A peer has seen a remembered member give the site up. As a holder, it could drop the rule.
-    if (!announced.is_current && rule.version > 0 && !rule.holders.contains(member)) return;
+    if (!announced.is_current && rule.version > 0 && !rule.holders.contains(member)) return false;
     bool is_change = is_new || rule.is_withdrawn;
     if (!rule.is_by_name()) {
         RuleRecord::Holder& holder = rule.holders[member];
@@ -349,12 +350,20 @@ void record_announced_rule(const SiteMemory::Present& present, const Announcer& 
         is_change = std::exchange(holder.digest, digest) != digest;
         holder.is_seen |= announced.is_current;
     }
-    if (!announced.is_current || (!is_change && rule.version > 0)) return;
+    if (!announced.is_current || (!is_change && rule.version > 0)) return is_change;
     rule.application = std::move(record.application);
     rule.version =
         next_version(rule.version, is_change && !present.catches_up_since ? present.now : 0);
     rule.is_withdrawn = false;
     site.has_news = true;
+    return is_change;
+}
+
+/// Returns true if `rule` is the twin of a guard, and the site's record does not have it in force.
+bool is_missing_twin(const Announcer& announced, const RuleRecord& rule, const SiteState& site) {
+    const auto twin = site.rules.find(unreadable_rule);
+    return rule.key == unreadable_rule && !announced.is_unreadable &&
+           (twin == site.rules.end() || twin->second.is_withdrawn);
 }
 
 }  // namespace
@@ -456,12 +465,18 @@ void SiteMemory::record_rules(const Present& present, std::vector<AnnouncedRule>
         return rule != known.end() && rule->second.is_withdrawn &&
                rule->second.holders.contains(*each.announcer.member);
     });
+    // A twin follows the guards on which it depends.
+    std::ranges::stable_partition(
+        rules, [](const AnnouncedRule& each) { return each.rule.key != unreadable_rule; });
     std::set<std::tuple<const std::string*, SiteKey, std::string>> recorded;
+    std::set<SiteKey> changed;
     for (auto& [announcer, rule] : rules) {
         const SiteKey site = SiteKey::first_of(rule.application);
+        if (!changed.contains(site) && is_missing_twin(announcer, rule, at(site))) continue;
         // Of several instances on one member, only the first counts.
-        if (recorded.emplace(announcer.member, site, rule.key).second)
-            record_announced_rule(present, announcer, std::move(rule), sites_[site]);
+        if (recorded.emplace(announcer.member, site, rule.key).second &&
+            record_announced_rule(present, announcer, std::move(rule), sites_[site]))
+            changed.insert(site);
     }
     // Other backends may depend on the new rules.
     if (std::ranges::any_of(std::views::values(sites_), &SiteState::has_news)) update(present);
