@@ -13,19 +13,26 @@ from harness.machines.network import SWITCH
 from harness.pages import commands_of
 from harness.process import run
 from harness.wait import wait_until
-from links_test import LinkCase
+from links_test import USAGE, LinkCase
 
-USAGE = 2
 CHROME = ("Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) "
           "Chrome/131.0.0.0 Mobile Safari/537.36")
 BROWSERS = (CHROME, "Mozilla/5.0 (X11; Linux x86_64; rv:133.0) Gecko/20100101 Firefox/133.0",
             CHROME.replace("; K)", "; CUBOT (X30))") + " OPR/85.0")
 CRAWLERS = ("Mozilla/5.0 AppleWebKit/537.36 (KHTML, like Gecko; compatible; GPTBot/1.2)",
             f"{CHROME} (compatible; Bytespider; spider-feedback@bytedance.com)",
-            "meta-externalagent/1.1", "CCBot/2.0", "Scrapy/2.11.2")
+            "meta-externalagent/1.1", "CCBot/2.0", "Scrapy/2.11.2", "meta-webindexer/1.1",
+            *(f"Mozilla/5.0 (compatible; {name}/1.0)" for name in (
+                "Amzn-SearchBot", "MistralAI-Training", "KimiBot", "QwenBot", "GrokBot",
+                "Gemini-Deep-Research")))
 WELCOME = (f"{CHROME} (compatible; Googlebot/2.1; +http://www.google.com/bot.html)",
            "Mozilla/5.0 (compatible; bingbot/2.0)", "Mozilla/5.0 (compatible; Miniflux/2.2.4)",
-           "Feedly/1.0", "GitHub-Hookshot/a1b2c3", "WhatsApp/2.24", "curl/8.5.0", "")
+           "Feedly/1.0", "GitHub-Hookshot/a1b2c3", "WhatsApp/2.24", "curl/8.5.0", "",
+           "facebookexternalhit/1.1", "Mozilla/5.0 (compatible; Applebot/0.1)",
+           "Mozilla/5.0 (Linux) mirall/3.16.0 (Nextcloud, debian-6.12)",
+           "Mozilla/5.0 (Android) Nextcloud-android/3.31.0",
+           "Mozilla/5.0 (Windows NT 5.1; rv:11.0) Gecko Firefox/11.0 (via ggpht.com "
+           "GoogleImageProxy)")
 
 
 class Bots(LinkCase):
@@ -45,11 +52,17 @@ class Bots(LinkCase):
             self.assertEqual(self.statuses(CRAWLERS + BROWSERS, path), {200})
         for request in ({"method": "POST"}, {"Accept": "application/json"}, {"path": "/feed/"},
                         {"Authorization": "Bearer x"}, {"Sec-Fetch-Dest": "image"},
-                        {"path": "/api/items"}, {"path": "/index.xml"}):
+                        {"path": "/api/items"}, {"path": "/index.xml"},
+                        {"path": "/logo.png", "Accept": "*/*"}):
             self.assertEqual(self.statuses(BROWSERS, **request), {200}, request)
+        for request in ({"path": "/a.php", "Accept": "*/*"}, {"Sec-Fetch-Dest": "document"},
+                        {"path": "/src/main.c", "Accept": "text/html,*/*"}):
+            self.assertEqual(self.statuses(BROWSERS, **request), {403}, request)
         self.assertEqual(self.statuses(CRAWLERS, Cookie="scrimplb_browser=1"), {403})
         passed = self.lb.get(headers={"User-Agent": CHROME, "Cookie": "scrimplb_browser=1"})
         self.assertEqual(passed.headers["x-cache-status"], "HIT")
+        self.scrimplb(b1, "set", WEB, "bots", "off")
+        self.assertEqual(self.statuses(CRAWLERS + BROWSERS), {200})
 
     def test_turned_away_requests_are_counted_apart(self):
         self.serve("b1", "--bots", "block")
@@ -162,7 +175,7 @@ class LocalNetwork(LinkCase):
         return lambda: client.get(WEB, HTTPS_PORT).status
 
     def test_lan_covers_both_families_and_follows_the_prefix(self):
-        self.lb.network.run("ip", "route", "replace", "default", "via", VISITOR)
+        self.lb.network.run("ip", "route", "replace", "default", "via", OFFICE)
         b1 = self.serve("b1", "--allow", "10.0.0.0/24")
         self.assertNotIn("lan-rejected", self.lb.codes())
         phone = self.set_prefix("2001:db8:1")
@@ -178,6 +191,23 @@ class LocalNetwork(LinkCase):
         self.lb.wait_problem("lan-rejected", "matches nobody")
         self.lb.wait_answer(403)
         self.assertEqual(moved(), 403)
+
+    def test_lan_omits_the_router_and_says_so_once_that_has_been_rejected(self):
+        self.lb.network.run("ip", "route", "replace", "default", "via", OFFICE)
+        b1 = self.serve("b1", "--allow", "lan")
+        self.assertEqual(self.lb.get().status, 200)
+        self.assertNotIn("router", self.lb.must("status") + self.lb.must("explain", WEB))
+        self.assertEqual(self.lb.get(source=OFFICE).status, 403)
+        fix = f"scrimplb set {WEB} allow --add {OFFICE}"
+        for words in (["status"], ["explain", WEB]):
+            self.lb.wait_says(words, WELL, "your router", fix, "opens the site to the Internet")
+        self.lb.stop()
+        del self.lb.settings["access-log"]
+        self.lb.start()
+        self.lb.wait_says(["status"], WELL, f"rejects requests from {OFFICE}", fix)
+        self.type(b1, fix)
+        self.assertEqual(self.lb.get(source=OFFICE).status, 200)
+        self.assertNotIn("router", self.lb.must("status"))
 
 
 if __name__ == "__main__":

@@ -423,10 +423,11 @@ class Outages(CachedSiteCase):
         self.url = self.stored(SECOND)
         self.files = [self.stored(f"Content-Type: {kind}", f"Cache-Control: {control}")
                       for kind, control in (("text/html", "public, max-age=0"),
+                                            ("text/html", "s-maxage=1, stale-while-revalidate"),
                                             ("text/css", "no-cache"),
                                             ("image/png", "max-age=1, must-revalidate"))]
         self.forbidden = [self.stored(f"{SECOND}, {each}")
-                          for each in ("must-revalidate", "no-store", "private")]
+                          for each in ("must-revalidate", "proxy-revalidate", "no-store", "private")]
         outlast_a_second()
 
     def assert_copies(self, status=503):

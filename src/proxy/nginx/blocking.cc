@@ -18,23 +18,27 @@ namespace {
 /// The names that these programs give in User-Agent. No search engine's main crawler is among them.
 constexpr auto crawler_names = std::to_array<std::string_view>(
     {// AI crawlers and assistants.
-     "AI2Bot", "Amazonbot", "anthropic-ai", "Bytespider", "CCBot", "ChatGPT-User",
-     "Claude(?:Bot|-User|-SearchBot|-Web)", "cohere-(?:ai|training)", "DeepSeekBot", "Diffbot",
-     "DuckAssistBot", "FacebookBot", "Google(?:Other|-CloudVertexBot)", "GPTBot", "ImagesiftBot",
-     "meta-external(?:agent|fetcher)", "MistralAI-User", "OAI-SearchBot", "omgili", "PanguBot",
-     "Perplexity(?:Bot|-User)", "TikTokSpider", "Timpibot", "Webzio", "YouBot",
+     "AI2Bot", "Amazon(?:bot|BuyForMe|-kendra|-QBusiness)", "Amzn-(?:SearchBot|User)",
+     "anthropic-ai", "AzureAI-SearchBot", "bedrockbot", "Bytespider", "CCBot", "ChatGLM-Spider",
+     "ChatGPT-User", "Claude(?:Bot|-User|-SearchBot|-Web)", "cohere-(?:ai|training)", "DeepSeekBot",
+     "Diffbot", "DoubaoBot", "DuckAssistBot", "ERNIEBot", "FacebookBot", "Gemini-Deep-Research",
+     "Google(?:Other|-?Agent|-CloudVertexBot|-NotebookLM|-GeminiNotebook)", "GPTBot", "GrokBot",
+     "ImagesiftBot", "Kimi(?:Bot|-Agent|-SearchBot|-User)",
+     "meta-(?:externalagent|externalfetcher|webindexer)", "MistralAI-", "MoonshotBot",
+     "OAI-SearchBot", "omgili", "PanguBot", "Perplexity(?:Bot|-User)", "QwenBot", "TikTokSpider",
+     "Timpibot", "TongyiBot", "Webzio", "xAI-Grok", "YiyanBot", "YouBot",
      // Scrapers.
      "AhrefsBot", "Barkrowler", "BLEXBot", "Crawl4AI", "DataForSeoBot", "DotBot", "Firecrawl",
      "img2dataset", "MJ12bot", "Scrapy", "SemrushBot"});
 
 /// The first expression recognizes the usual browsers, which saves them the slower ones. A program
-/// that names itself or its home page is not a browser, even if it begins with "Mozilla". The
-/// leading space lets PCRE skip to the beginnings of words.
+/// that names its home page, or no browser engine, is not a browser even if it begins with
+/// "Mozilla". The leading space lets PCRE skip to the beginnings of words.
 constexpr std::string_view crawler_maps = R"nginx(map " $http_user_agent" $scrimp_agent {{
     "~^ Mozilla/5[.]0 [(](?:Windows|Macintosh|X11|Linux|Android|iPhone|iPad)[^()]*+[)] (?:AppleWebKit/[\d.]++ [(]KHTML, like Gecko[)]|Gecko/[\d.]++)(?: (?:Chrome|Safari|Firefox|Version|Mobile|Edg|CriOS)(?:/[\w.]++)?+)++$" browser;
     "~*[ (;](?:{})" crawler;
     "~*compatible|http|bot[/;)]|feed|rss" '';
-    "~*^ Mozilla/" browser;
+    "~*^ Mozilla/.*(?:AppleWebKit|Gecko)/" browser;
 }}
 map $uri $scrimp_is_content {{
     default 1;
@@ -52,7 +56,9 @@ map $scrimp_agent$cookie_{} $scrimp_untested {{
 }}
 map "$request_method $http_sec_fetch_dest$http_authorization$http_scrimplb_key $http_accept\n$uri" $scrimp_opens_page {{
     "~*(?:rss|atom)[+]xml|\n.*(?:/api/|/(?:feed|rss|atom)s?/?$|[.](?:xml|rss|atom|ics|json)$)" '';
-    "~^GET (?:document)? (?:[*]/[*]|.*text/html.*)?\n" $scrimp_is_content;
+    "~^GET (?:document | .*text/html.*\n)" $scrimp_is_content;
+    # A scraper that poses as a browser often accepts any type, and so does an app that loads a file.
+    "~*^GET  (?:[*]/[*])?\n(?!.*[.](?!html?$|php$)\w+$)" $scrimp_is_content;
 }})nginx";
 
 /// Groups the names by their first letters, so that PCRE tries only a few of them for each word.

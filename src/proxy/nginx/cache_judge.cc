@@ -48,7 +48,7 @@ map "$scrimp_cache_seconds $http_scrimp_lifetime $scrimp_cache_is_later\n$scrimp
     "~*^([1-9][0-9]*) .*\n.*immutable" $1;
     "~^([1-9]|[12][0-9]) " $1;
     "~^[1-9]|^ [0-9]+ 1" 30;
-    "~*^.*\n.*-revalidate(?!=)|^ .*\n.*\n(?:.*no-cache|.*\n.)" no-cache;
+    "~*^.*\n.*(?:must|proxy)-revalidate|^ .*\n.*\n(?:.*no-cache|.*\n.)" no-cache;
     "~^0? ([1-9][0-9]*) " $1;
 })nginx";
 
@@ -103,7 +103,7 @@ map "$scrimp_cache_verdict $status $scrimp_cache_fits $scrimp_cache_kind $scrimp
 map "$scrimp_cache_expires $scrimp_cache_kind\n$scrimp_cache_control" $scrimp_cache_stale {{
     default "stale-while-revalidate=30, stale-if-error=$scrimp_cache_grace";
     "~^0 " $upstream_http_scrimp_cache_control;
-    "~*^@1 |^\S+ (?!file).*\n.*-revalidate(?!=)" stale-if-error=0;
+    "~*^@1 |^\S+ (?!file).*\n.*(?:must|proxy)-revalidate" stale-if-error=0;
     "~^@" stale-if-error=$scrimp_cache_grace;
     "~^(?:[1-9]|10) " "stale-while-revalidate=50, stale-if-error=$scrimp_cache_grace";
 }}

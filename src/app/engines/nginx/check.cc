@@ -83,9 +83,10 @@ std::string explain_missing_module(std::string_view output,
                "balancer, or nginx-mod-stream on Fedora and Amazon Linux)\n";
     }
     const auto lacks = [](const std::string& module) {
-        return "nginx was built without its " + module +
-               " module (install the nginx package of your distribution or of nginx.org on the "
-               "balancer)\n";
+        const bool is_in_extras = module == "http_secure_link";
+        return "nginx was built without its " + module + " module (on the balancer, install " +
+               (is_in_extras ? "nginx-extras on Ubuntu 22.04, or else " : "") +
+               "the nginx package of nginx.org)\n";
     };
     // The HTTP module has a directive of the same name, so nginx reports it as misplaced. In the
     // operator's files, it may really be misplaced.
