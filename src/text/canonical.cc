@@ -99,7 +99,7 @@ struct TimeUnit {
     int count;
     std::string_view names;  ///< Each between spaces.
 };
-constexpr std::array<TimeUnit, 8> time_units = {{
+constexpr std::array<TimeUnit, 10> time_units = {{
     {"ns", 1, " ns nsec nanosecond nanoseconds "},
     {"us", 1, " us \u00b5s \u03bcs usec microsecond microseconds "},
     {"ms", 1, " ms msec msecs millis millisecond milliseconds "},
@@ -108,6 +108,8 @@ constexpr std::array<TimeUnit, 8> time_units = {{
     {"h", 1, " h hr hrs hour hours "},
     {"h", 24, " d day days "},
     {"h", 24 * 7, " w week weeks "},
+    {"h", 24 * 30, " mo month months "},
+    {"h", 24 * 365, " y year years "},
 }};
 
 /// In Go's notation, with the largest units first: "1h30m".
@@ -161,7 +163,8 @@ std::optional<int> power_of(std::string_view unit) {
 
 /// Common names of our words elsewhere, without separators.
 using OtherWord = std::pair<std::string_view, std::string_view>;
-constexpr std::array<OtherWord, 7> other_words = {{{"warn", "warning"},
+constexpr std::array<OtherWord, 8> other_words = {{{"warn", "warning"},
+                                                   {"off", "allow"},
                                                    {"err", "error"},
                                                    {"trace", "debug"},
                                                    {"information", "info"},
@@ -265,9 +268,7 @@ Result<Json> port(const Json& typed) {
     if (plain == "http") return "80";
     if (plain == "https") return "443";
     if (plain.starts_with(':')) plain.erase(0, 1);
-    if (const std::size_t protocol = plain.find("/tcp"); protocol != std::string::npos) {
-        plain.resize(protocol);
-    }
+    if (plain.ends_with("/tcp")) plain.resize(plain.rfind('/'));
     if (is_all_digits(plain)) return plain;
     // "127.0.0.1:8080", or "443:8080" as Docker maps ports.
     const std::size_t colon = plain.rfind(':');
@@ -420,6 +421,23 @@ Result<Json> list_of_words(const Json& typed, Entry entry) {
         }
     }
     return list(words, entry);
+}
+
+Result<std::vector<Network>> networks(const Json& typed) {
+    const Result<Json> words = list_of_words(typed, network);
+    if (!words) return tl::unexpected(words.error());
+    std::vector<Network> all;
+    for (const Json& word : *words) {
+        const std::string text = read_text(word).value_or("");
+        if (text.find('/') == std::string::npos) {
+            return fail("'" + printable(text, quoted_bytes_max) +
+                        "' is not an IP address, or a network such as 203.0.113.0/24");
+        }
+        const Result<Network> parsed = parse_network(text);
+        if (!parsed) return tl::unexpected(parsed.error());
+        all.push_back(*parsed);
+    }
+    return all;
 }
 
 Result<Json> command(const Json& typed) {

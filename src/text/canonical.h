@@ -10,7 +10,9 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "base/endpoint.h"
 #include "base/result.h"
 #include "text/json.h"
 
@@ -29,8 +31,8 @@ namespace scrimp::canonical {
 [[nodiscard]] Result<Json> port(const Json& typed);
 /// "8000 - 8999", or a port; always a text.
 [[nodiscard]] Result<Json> port_range(const Json& typed);
-/// Understands long and short names of units, in any case, days and weeks too. A number alone is
-/// refused, unless it is zero.
+/// Understands long and short names of units, in any case, up to years. A month has 30 days, and a
+/// year 365. A number alone is refused, unless it is zero.
 [[nodiscard]] Result<Json> duration(const Json& typed);
 /// "10 MB", "10MiB" and "10m" are all 10 times 1024 times 1024 bytes, as in nginx.
 [[nodiscard]] Result<Json> size(const Json& typed);
@@ -48,6 +50,8 @@ using Entry = Result<Json> (*)(const Json& typed);
 /// Likewise, for values without commas, which thus separate several in one text. Without `entry`,
 /// which knows what a value is, only those before a space do.
 [[nodiscard]] Result<Json> list_of_words(const Json& typed, Entry entry = nullptr);
+/// Reads IP addresses and networks that are separated by commas, semicolons or line ends.
+[[nodiscard]] Result<std::vector<Network>> networks(const Json& typed);
 /// A program and its arguments. A text is split at its spaces, unless it needs a shell.
 [[nodiscard]] Result<Json> command(const Json& typed);
 

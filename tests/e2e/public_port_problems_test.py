@@ -135,7 +135,7 @@ class PublicPorts(FleetCase):
         backend.must("reload")
         wait_codes(backend.status)
 
-        self.type(backend, "close-port", "8080", "--undo")
+        self.type(backend, "close-port", "8080/tcp", "--undo")
         self.assertTrue(self.connects())
         self.assertIn("guard-bypassed", backend.codes())
         self.assertFalse((self.etc / "systemd/system" / UNIT).exists())
@@ -164,7 +164,8 @@ class PublicPorts(FleetCase):
         self._next_address = lambda: f"198.51.100.{len(self.hosts) + 1}"
         first = self.balancer()
         backend = self.start_backend(site(allow=OFFICE_ONLY))
-        self.type(backend, "close-port", "8080")
+        self.assertIn("port 8080/udp", self.type(backend, "close-port", "8080/udp", status=1))
+        self.type(backend, "close-port", "8080/tcp")
         self.assertTrue(reaches(first))
         second = self.balancer("lb2")
         self.wait_together()

@@ -10,6 +10,7 @@
 #include "base/lines.h"
 #include "base/strings.h"
 #include "service/table/route_matcher.h"
+#include "text/canonical.h"
 #include "text/dates.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
@@ -39,15 +40,21 @@ std::string last_backend(std::string_view tries) {
     return std::string(last);
 }
 
-std::optional<Network> visitor_network(std::string_view typed) {
-    if (const auto address = parse_ip(typed))
-        return network_of(*address, address->is_ipv4() ? 32 : 128);
-    const Result<Network> network = parse_network(typed);
-    return network ? std::optional(*network) : std::nullopt;
+Result<std::vector<Network>> visitor_networks(const std::string& typed) {
+    return typed.empty() ? std::vector<Network>() : canonical::networks(typed);
 }
 
-std::string status_digits(const std::string& typed) {
-    return lower(typed).ends_with("xx") ? typed.substr(0, 1) : typed;
+/// Returns "404" and "5" for "404,5xx". An empty text gives one prefix that matches every status.
+Result<std::vector<std::string>> status_prefixes(const std::string& typed) {
+    if (typed.empty()) return std::vector<std::string>{""};
+    std::vector<std::string> prefixes;
+    for (const Json& each : canonical::list_of_words(typed, canonical::text).value_or(Json())) {
+        const std::string status = lower(read_text(each).value_or(""));
+        prefixes.push_back(status.ends_with("xx") ? status.substr(0, 1) : status);
+        if (status.size() != 3 || !std::ranges::all_of(prefixes.back(), ascii::is_digit))
+            return fail("must be a code such as 404, or a class such as 4xx");
+    }
+    return prefixes;
 }
 
 /// Returns the text that follows `key` in the line. A visitor cannot forge a key, because the log
@@ -57,11 +64,11 @@ std::string_view text_after_key(std::string_view line, std::string_view key) {
     return at == std::string_view::npos ? "" : line.substr(at + key.size());
 }
 
-bool is_request_from(const Network& network, std::string_view line) {
+bool is_request_from(std::span<const Network> networks, std::string_view line) {
     std::string_view rest = text_after_key(line, R"("client_ip":")");
     if (rest.empty()) rest = text_after_key(line, R"("remote_ip":")");
     const Result<Endpoint> address = parse_ip(take_until(rest, '"'));
-    return address && network.contains(*address);
+    return address && is_allowed(*address, networks);
 }
 
 }  // namespace
@@ -77,13 +84,10 @@ void visit_fields(StructFields& json, RequestQuery& query) {
 }
 
 Result<void> check_filters(const RequestQuery& query) {
-    if (!query.visitor.empty() && !visitor_network(query.visitor))
-        return fail("visitor: must be an IP address, or a network such as 203.0.113.0/24");
-    if (!query.status.empty() &&
-        (query.status.size() != 3 ||
-         !std::ranges::all_of(status_digits(query.status), ascii::is_digit))) {
-        return fail("status: must be a code such as 404, or a class such as 4xx");
-    }
+    if (const auto visitors = visitor_networks(query.visitor); !visitors)
+        return fail("visitor: " + visitors.error().message);
+    if (const auto statuses = status_prefixes(query.status); !statuses)
+        return fail("status: " + statuses.error().message);
     return {};
 }
 
@@ -150,8 +154,9 @@ std::optional<LoggedRequest> read_request(const Json& line) {
 
 RequestFilter::RequestFilter(const RequestQuery& query)
     : failures_only_(query.failures_only),
-      visitors_(visitor_network(query.visitor)),
-      status_prefix_(status_digits(query.status)) {
+      named_visitors_(visitor_networks(query.site).value_or(std::vector<Network>())),
+      visitors_(visitor_networks(query.visitor).value()),
+      status_prefixes_(status_prefixes(query.status).value()) {
     const Subject subject = subject_of(query.site);
     name_ = subject.name;
     path_ = subject.path.substr(0, subject.path.find_last_not_of('/') + 1);
@@ -160,8 +165,13 @@ RequestFilter::RequestFilter(const RequestQuery& query)
 std::optional<LoggedRequest> RequestFilter::operator()(std::string_view line) const {
     // Cheap searches spare most lines the parser.
     if (failures_only_ && line.rfind("\"status\":5") == std::string_view::npos) return std::nullopt;
-    if (!text_after_key(line, R"("status":)").starts_with(status_prefix_)) return std::nullopt;
-    if (visitors_ && !is_request_from(*visitors_, line)) return std::nullopt;
+    const std::string_view status = text_after_key(line, R"("status":)");
+    const auto is_its_status = [status](const auto& each) { return status.starts_with(each); };
+    if (std::ranges::none_of(status_prefixes_, is_its_status)) return std::nullopt;
+    if (!visitors_.empty() && !is_request_from(visitors_, line)) return std::nullopt;
+    // An address can also be a site's name.
+    if (!named_visitors_.empty() && is_request_from(named_visitors_, line))
+        return read_request(parse_log_line(line));
     if (lower(line).find(trimmed(name_, "*")) == std::string::npos) return std::nullopt;
     std::optional<LoggedRequest> request = read_request(parse_log_line(line));
     if (!request) return std::nullopt;

@@ -35,12 +35,12 @@ struct LoggedRequest {
 };
 
 struct RequestQuery {
-    std::string site{};  ///< A domain, a URL or an application; empty: all.
+    std::string site{};  ///< A domain, a URL, an application or a visitor; empty: all.
     bool failures_only = false;
     std::size_t lines = 20;
     std::string after{};    ///< RequestList::position of an earlier answer.
-    std::string visitor{};  ///< An IP address or a network; empty: all.
-    std::string status{};   ///< Such as "404" or "4xx"; empty: all.
+    std::string visitor{};  ///< IP addresses or networks, with commas; empty: all.
+    std::string status{};   ///< Such as "403,404" or "4xx"; empty: all.
 };
 void visit_fields(StructFields& json, RequestQuery& query);
 /// The error begins with the name of the invalid filter.
@@ -74,8 +74,9 @@ class RequestFilter {
     std::string name_;
     std::string path_;  ///< Without a final slash.
     bool failures_only_;
-    std::optional<Network> visitors_;
-    std::string status_prefix_;  ///< The digits with which the status must begin.
+    std::vector<Network> named_visitors_;  ///< Set if the query's site is an address.
+    std::vector<Network> visitors_;
+    std::vector<std::string> status_prefixes_;  ///< The digits with which the status may begin.
 };
 
 /// "203.0.113.9 503 10.0.0.6:8080 2 ms GET shop.example/cart (CAUSE)".

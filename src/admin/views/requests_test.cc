@@ -36,20 +36,24 @@ TEST(LoggedRequests, are_found_by_domain_url_or_application) {
 
 TEST(LoggedRequests, are_found_by_visitor_and_status) {
     const std::string line = access_line(R"(/\"status\":200,\"client_ip\":\"192.0.2.1)", 404);
-    for (const char* const visitor : {"203.0.113.9", "203.0.113.0/24"})
+    for (const char* const visitor : {"203.0.113.9", "203.0.113.0/24", "::1,203.0.113.9"}) {
         EXPECT_TRUE(RequestFilter(RequestQuery{.visitor = visitor})(line)) << visitor;
-    for (const char* const visitor : {"203.0.113.90", "192.0.2.1", "2001:db8::/32"})
+        EXPECT_TRUE(RequestFilter(RequestQuery{.site = visitor})(line)) << visitor;
+    }
+    for (const char* const visitor : {"203.0.113.90", "192.0.2.1", "2001:db8::/32"}) {
         EXPECT_FALSE(RequestFilter(RequestQuery{.visitor = visitor})(line)) << visitor;
-    for (const char* const status : {"404", "4xx", "4XX"})
+        EXPECT_FALSE(RequestFilter(RequestQuery{.site = visitor})(line)) << visitor;
+    }
+    for (const char* const status : {"404", "4xx", "4XX", "403,404", "4xx, 5xx"})
         EXPECT_TRUE(RequestFilter(RequestQuery{.status = status})(line)) << status;
-    for (const char* const status : {"403", "200", "5xx"})
+    for (const char* const status : {"403", "200", "5xx", "403,5xx"})
         EXPECT_FALSE(RequestFilter(RequestQuery{.status = status})(line)) << status;
 }
 
 TEST(LoggedRequests, are_not_searched_with_an_invalid_filter) {
     EXPECT_TRUE(check_filters({.visitor = "2001:db8::7", .status = "5xx"}));
     EXPECT_FALSE(check_filters({.visitor = "example.com"}));
-    for (const char* const status : {"4", "40x", "xxx", "4040", "44xx"})
+    for (const char* const status : {"4", "40x", "xxx", "4040", "44xx", "404,4", ","})
         EXPECT_FALSE(check_filters({.status = status})) << status;
 }
 

@@ -15,7 +15,7 @@
 
 namespace scrimp::app {
 
-/// Checking and reloading a large configuration takes seconds. The two timeouts add up to 40 s by
+/// Checking and reloading a large configuration takes seconds. The two timeouts add up to 60 s by
 /// default, and to more with the activation helper, which checks once more. A rollout that takes
 /// longer than this goes on after the request has ended.
 inline constexpr Duration rollout_watched_longest = std::chrono::seconds{90};

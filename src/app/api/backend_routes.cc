@@ -17,9 +17,12 @@
 #include "app/backend/deployment_driver.h"
 #include "app/config/fields.h"
 #include "base/strings.h"
+#include "plan/input/target.h"
 #include "plan/sites/cache_changes.h"
 #include "problems/site_kinds.h"
+#include "providers/providers.h"
 #include "service/health/restarts.h"
+#include "text/canonical.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -73,15 +76,30 @@ std::optional<std::string> read_application_name(Fields& fields, const Backend& 
     return name.value_or(*typed);
 }
 
+bool is_this_machine(const std::string& host) {
+    const Result<Endpoint> address = parse_ip(host);
+    if (!address) return false;
+    const auto own =
+        providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>());
+    return address->is_loopback() || address->is_unspecified() ||
+           std::ranges::count(own, *address, &providers::InterfaceAddress::address) > 0;
+}
+
 void read_target(Fields& fields, const Backend& backend, Wish& wish) {
     const auto typed = fields.text("target");
     if (!typed) return;
     if (!wish.application) return fields.refuse("target", "needs an application");
     if (!backend.must_serve(wish.application)) return;  // The action reports that.
-    const auto instance = service::instance_at(backend.applications(), *wish.application, *typed);
+    const Result<plan::PortTarget> target = plan::parse_port_target(canonical::plain_text(*typed));
+    if (!target) return fields.refuse("target", target.error().message);
+    const auto instance_on = [&](const std::string& host) {
+        wish.target = plan::target_text(plan::PortTarget{.host = host, .port = target->port});
+        return service::instance_at(backend.applications(), *wish.application, wish.target);
+    };
+    Result<std::string> instance = instance_on(target->host);
+    if (!instance && is_this_machine(target->host)) instance = instance_on("localhost");
     if (!instance) return fields.refuse("target", instance.error().message);
     wish.application = *instance;
-    wish.target = *typed;
 }
 
 void read_wait(Fields& fields, Wish& wish) {

@@ -18,7 +18,8 @@ constexpr const char* ban_change_topic = "ban";
 constexpr const char* ban_records_topic = "bans";
 /// A balancer responds to a change when its proxy has been reloaded.
 constexpr Duration ban_change_timeout = std::chrono::seconds{45};
-constexpr Duration ban_fetch_timeout = std::chrono::seconds{10};
+/// This is shorter than the time for which the command line waits.
+constexpr Duration ban_fetch_timeout = std::chrono::seconds{8};
 /// A peer responds only once it has heard that this node has joined.
 constexpr Duration ban_fetch_delay = std::chrono::seconds{1};
 constexpr Duration ban_fetch_interval = std::chrono::minutes{1};
@@ -41,7 +42,8 @@ std::string with_full_stop(const std::string& sentence) {
 /// The sentence of a failure names the balancer.
 service::BanResponse read_ban_response(const std::string& balancer, const Json* body) {
     auto response = read_answer<service::BanResponse>(body);
-    if (!response) return {.detail = printable(balancer) + " does not respond"};
+    if (!response)
+        return {.detail = printable(balancer) + " does not respond, but may have made the change"};
     response->detail =
         (response->is_done ? "" : printable(balancer) + ": ") + printable_message(response->detail);
     return *std::move(response);
@@ -74,7 +76,7 @@ void BanDriver::fetch_soon() {
 
 void BanDriver::fetch_all(Instant now) {
     timer_.arm(now + (parts_.sources.session() == nullptr ? ban_fetch_delay : ban_fetch_interval));
-    for (const std::string& each : ban_keepers()) {
+    for (const std::string& each : parts_.balancers.answering()) {
         if (each != parts_.calls.self()) fetch_from(each);
     }
 }
@@ -91,11 +93,6 @@ void BanDriver::fetch_from(const std::string& balancer) {
                       ban_fetch_timeout);
 }
 
-std::vector<std::string> BanDriver::ban_keepers() const {
-    return balancers_from_level(parts_.sources, parts_.balancers, parts_.calls.self(),
-                                service::bans_level);
-}
-
 /// A ban affects every site, so it takes a member that may serve every site.
 bool BanDriver::is_trusted(const std::string& member) const {
     const service::Members& members = parts_.sources.balancer->registry().members();
@@ -110,18 +107,17 @@ std::vector<service::ProtectedNetwork> BanDriver::member_networks() const {
     for (const swim::Member& member : parts_.sources.session()->members()) {
         const Endpoint& address = member.profile->endpoint;
         const std::string role = "the address of the member " + printable(member.profile->name);
-        networks.push_back({service::network_of_one(address), role});
+        networks.push_back({network_of_one(address), role});
         if (const TunnelDriver* const tunnel = parts_.sources.tunnel)
-            networks.push_back({service::network_of_one(tunnel->entrance_of(address)), role});
+            networks.push_back({network_of_one(tunnel->entrance_of(address)), role});
     }
     return networks;
 }
 
 std::string BanDriver::late_balancers_note() const {
-    const std::vector<std::string> keepers = ban_keepers();
     std::string note;
     for (const auto& [name, answers] : parts_.balancers.all()) {
-        if (std::ranges::count(keepers, name) == 0) {
+        if (!answers) {
             note +=
                 fmt::format(" {} applies this only after it has been upgraded.", printable(name));
         }
@@ -136,7 +132,7 @@ std::string BanDriver::late_balancers_note() const {
 void BanDriver::handle_listing(const admin::Request& request, const Reply& reply) {
     const auto format = admin::format_of(request);
     if (!format) return reply->send(admin::problem(400, format.error().message));
-    const std::vector<std::string> keepers = ban_keepers();
+    const std::vector<std::string> keepers = parts_.balancers.answering();
     if (keepers.empty()) return reply->send(admin::problem(503, no_ban_keeper));
     const auto respond = [reply, format = *format, name = keepers.front()](const Json* body) {
         auto records = read_answer<service::BanRecords>(body);
@@ -152,7 +148,7 @@ void BanDriver::handle_listing(const admin::Request& request, const Reply& reply
             {.content_type = std::string(admin::text_type), .body = service::bans_text(bans)});
     };
     parts_.calls.call(keepers.front(), ban_records_topic, struct_json(service::BanRecords()),
-                      respond, ban_fetch_timeout);
+                      read_only_step(reply, respond), ban_fetch_timeout);
 }
 
 void BanDriver::handle_command(const admin::Request& request, const Reply& reply, bool lifts) {
@@ -169,12 +165,13 @@ void BanDriver::handle_command(const admin::Request& request, const Reply& reply
     };
     const Result<void> read = read_body(request.body, read_fields, runtime::http_body_bytes_max);
     if (!read) return reply->send(admin::problem(400, read.error().message));
-    const std::vector<std::string> keepers = ban_keepers();
-    if (keepers.empty()) return AdminProgress(reply).finish(false, no_ban_keeper);
+    const std::vector<std::string> keepers = parts_.balancers.answering();
+    const auto progress = std::make_shared<AdminProgress>(reply);
+    if (keepers.empty()) return progress->finish(false, no_ban_keeper);
     const Json body = struct_json(change);
-    const auto spread = [this, reply, keepers, body](const Json* first) {
+    const auto spread = [this, progress, keepers, body](const Json* first) {
         const service::BanResponse outcome = read_ban_response(keepers.front(), first);
-        if (!outcome.is_stored) return AdminProgress(reply).finish(false, outcome.detail);
+        if (!outcome.is_stored) return progress->finish(false, outcome.detail);
         std::map<std::string, Json> others;
         for (const std::string& name : std::span(keepers).subspan(1)) others[name] = body;
         const auto failures = std::make_shared<std::string>();
@@ -182,10 +179,9 @@ void BanDriver::handle_command(const admin::Request& request, const Reply& reply
             if (const auto each = read_ban_response(name, response); !each.is_done)
                 *failures += " But " + with_full_stop(each.detail);
         };
-        const auto finish = [this, reply, failures, outcome] {
-            AdminProgress(reply).finish(
-                outcome.is_done && failures->empty(),
-                with_full_stop(outcome.detail) + *failures + late_balancers_note());
+        const auto finish = [this, progress, failures, outcome] {
+            progress->finish(outcome.is_done && failures->empty(),
+                             with_full_stop(outcome.detail) + *failures + late_balancers_note());
         };
         parts_.calls.call_all(others, ban_change_topic, take, finish, ban_change_timeout);
     };

@@ -37,8 +37,6 @@ class BanDriver {
   private:
     using Reply = std::shared_ptr<runtime::HttpReply>;
 
-    /// Returns the running balancers that know bans, beginning with this node.
-    [[nodiscard]] std::vector<std::string> ban_keepers() const;
     [[nodiscard]] bool is_trusted(const std::string& member) const;
     [[nodiscard]] std::vector<service::ProtectedNetwork> member_networks() const;
     /// Says which balancers will apply a change only later.

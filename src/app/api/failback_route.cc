@@ -39,11 +39,11 @@ void serve_failbacks(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveri
     calls.serve(service::failback_topic, serve);
 }
 
-void add_failback_route(HttpRouter& router, const AdminSources& sources,
-                        const service::BalancerList& balancers, runtime::PeerCalls& calls,
+void add_failback_route(HttpRouter& router, const service::BalancerList& balancers,
+                        runtime::PeerCalls& calls,
                         const std::function<std::vector<admin::OfflineRow>()>& absent_balancers) {
-    const auto fail_back = [sources, &balancers, &calls, absent_balancers](
-                               const admin::Request& request, const auto& reply) {
+    const auto fail_back = [&balancers, &calls, absent_balancers](const admin::Request& request,
+                                                                  const auto& reply) {
         std::string site;
         const Result<void> read = read_body(request.body, [&site](Fields& fields) {
             site = site_subject(fields.trimmed_text("application").value_or(""));
@@ -54,16 +54,14 @@ void add_failback_route(HttpRouter& router, const AdminSources& sources,
         const auto responses = std::make_shared<service::FailbackResponses>();
         for (const admin::OfflineRow& machine : absent_balancers()) (*responses)[machine.name];
         std::map<std::string, Json> requests;
-        for (const std::string& name :
-             balancers_from_level(sources, balancers, calls.self(), service::failback_level))
+        for (const std::string& name : balancers.answering())
             requests[name] = struct_json(service::FailbackRequest{site});
         const auto take = [responses](const std::string& name, const Json* body) {
             (*responses)[name] = read_answer<service::FailbackResponse>(body);
         };
-        const auto finish = [responses, site, reply] {
+        const auto finish = [responses, site, progress = std::make_shared<AdminProgress>(reply)] {
             const Result<std::string> outcome = service::failback_outcome(site, *responses);
-            AdminProgress(reply).finish(outcome.has_value(),
-                                        outcome ? *outcome : outcome.error().message);
+            progress->finish(outcome.has_value(), outcome ? *outcome : outcome.error().message);
         };
         calls.call_all(requests, service::failback_topic, take, finish, failback_timeout);
     };

@@ -35,8 +35,7 @@ std::string purge_subject(const std::string& typed) {
 /// `member` is empty if this node is the caller.
 service::PurgeResponse purge_caches(service::Registry& registry, const std::string& subject,
                                     const std::string& member) {
-    service::PurgeResponse response{.sites = service::sites_at_address(registry.table(), subject),
-                                    .finds_addresses = true};
+    service::PurgeResponse response{.sites = service::sites_at_address(registry.table(), subject)};
     for (const std::string& site : response.sites.empty() ? std::set{subject} : response.sites) {
         const std::size_t caches = service::purge_caches(registry, runtime::now(), site, member);
         response.caches += caches;
@@ -47,22 +46,6 @@ service::PurgeResponse purge_caches(service::Registry& registry, const std::stri
 }
 
 }  // namespace
-
-std::vector<std::string> balancers_from_level(const AdminSources& sources,
-                                              const service::BalancerList& balancers,
-                                              const std::string& self, std::uint64_t level) {
-    std::vector<std::string> names;
-    if (balancers.is_one()) names.push_back(self);
-    if (sources.session() == nullptr) return names;
-    for (const swim::Member& member : sources.session()->members()) {
-        const swim::Profile& profile = *member.profile;
-        const auto announced = service::decode_metadata(profile.metadata);
-        if (profile.name != self && balancers.answers(profile.name) && announced &&
-            announced->level >= level)
-            names.push_back(profile.name);
-    }
-    return names;
-}
 
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries) {
     calls.serve(service::purge_topic, [&calls, &routes, &deliveries](
@@ -82,11 +65,11 @@ void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries&
     });
 }
 
-void add_purge_route(HttpRouter& router, const AdminSources& sources,
-                     const service::BalancerList& balancers, runtime::PeerCalls& calls,
+void add_purge_route(HttpRouter& router, const service::BalancerList& balancers,
+                     runtime::PeerCalls& calls,
                      const std::function<std::vector<admin::OfflineRow>()>& absent_balancers) {
-    const auto purge = [sources, &balancers, &calls, absent_balancers](
-                           const admin::Request& request, const auto& reply) {
+    const auto purge = [&balancers, &calls, absent_balancers](const admin::Request& request,
+                                                              const auto& reply) {
         std::string site;
         const Result<void> read = read_body(request.body, [&site](Fields& fields) {
             site = purge_subject(fields.trimmed_text("application").value_or(""));
@@ -101,16 +84,14 @@ void add_purge_route(HttpRouter& router, const AdminSources& sources,
         // The proxy of a balancer continues to run without its node.
         for (const admin::OfflineRow& machine : absent_balancers()) (*responses)[machine.name];
         std::map<std::string, Json> requests;
-        for (const std::string& name :
-             balancers_from_level(sources, balancers, calls.self(), service::cache_level))
+        for (const std::string& name : balancers.answering())
             requests[name] = struct_json(service::PurgeRequest{site});
         const auto take = [responses](const std::string& name, const Json* body) {
             (*responses)[name] = read_answer<service::PurgeResponse>(body);
         };
-        const auto finish = [responses, site, reply] {
+        const auto finish = [responses, site, progress = std::make_shared<AdminProgress>(reply)] {
             const Result<std::string> outcome = service::purge_outcome(site, *responses);
-            AdminProgress(reply).finish(outcome.has_value(),
-                                        outcome ? *outcome : outcome.error().message);
+            progress->finish(outcome.has_value(), outcome ? *outcome : outcome.error().message);
         };
         calls.call_all(requests, service::purge_topic, take, finish, purge_timeout);
     };

@@ -89,9 +89,7 @@ service::DeliveryReader RecordsDriver::spread(const std::string& subject,
                                                        read_answer<service::NewsAnswer>(body));
             };
             all->push_back(service::pending_delivery(balancer + " has not responded yet."));
-            // Without this member, version 0.5.0 responds only if it serves the records.
-            parts_.calls.call(balancer, news_topic, {{"wants-delivery", true}}, answered,
-                              spread_longest);
+            parts_.calls.call(balancer, news_topic, Json::object(), answered, spread_longest);
         }
     }
     return [all] { return service::combined(*all); };

@@ -139,22 +139,17 @@ void add_release(HttpRouter& router, RegistryDriver& routes, Deliveries& deliver
 
 // purge_route.cc: POST /v1/purge empties the cache of `application` on every balancer, on any node.
 
-void add_purge_route(HttpRouter& router, const AdminSources& sources,
-                     const service::BalancerList& balancers, runtime::PeerCalls& calls,
+void add_purge_route(HttpRouter& router, const service::BalancerList& balancers,
+                     runtime::PeerCalls& calls,
                      const std::function<std::vector<admin::OfflineRow>()>& absent_balancers);
 /// Lets this balancer respond to the calls of that route.
 void serve_purges(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries);
-/// Returns the running balancers that have at least this service::balancer_level.
-[[nodiscard]] std::vector<std::string> balancers_from_level(const AdminSources& sources,
-                                                            const service::BalancerList& balancers,
-                                                            const std::string& self,
-                                                            std::uint64_t level);
 
 // failback_route.cc: POST /v1/failback returns `application` to its primary on every balancer, on
 // any node.
 
-void add_failback_route(HttpRouter& router, const AdminSources& sources,
-                        const service::BalancerList& balancers, runtime::PeerCalls& calls,
+void add_failback_route(HttpRouter& router, const service::BalancerList& balancers,
+                        runtime::PeerCalls& calls,
                         const std::function<std::vector<admin::OfflineRow>()>& absent_balancers);
 /// Lets this balancer respond to the calls of that route.
 void serve_failbacks(runtime::PeerCalls& calls, RegistryDriver& routes, Deliveries& deliveries);

@@ -19,7 +19,7 @@ admin::Severity severity_of(runtime::LogLevel level) {
 }
 
 /// Returns the number after which the client wants events. `since` of the query is that number, or
-/// a duration until now such as "10m". Without it, the Last-Event-ID counts that a browser sends
+/// a time that parse_since() accepts. Without it, the Last-Event-ID counts that a browser sends
 /// when it reconnects, else 0. Fails if it is neither.
 Result<std::uint64_t> wanted_since(const admin::Request& request, const admin::EventLog& journal) {
     std::string_view text = "0";
@@ -30,15 +30,13 @@ Result<std::uint64_t> wanted_since(const admin::Request& request, const admin::E
         text = since->second;
     }
     if (const auto number = ascii::parse_integer<std::uint64_t>(text)) return *number;
-    const Result<Duration> duration = parse_time_span(text);
-    if (!duration) {
+    const Result<std::int64_t> first_second = parse_since(text, runtime::unix_seconds());
+    if (!first_second) {
         return fail(
             "since: must be the number of an event, 0 for all that are known, or a time "
             "such as 10m");
     }
-    return journal.number_before(
-        runtime::unix_seconds() -
-        std::chrono::duration_cast<std::chrono::seconds>(*duration).count());
+    return journal.number_before(*first_second);
 }
 
 bool wants_only_news(const admin::Request& request) {

@@ -12,7 +12,7 @@ namespace {
 constexpr Duration version_question_delay = std::chrono::seconds{5};
 
 bool is_outdated_version(std::string_view version) {
-    return version.starts_with("0.") && version.find('.', 2) == 3 && version < "0.5";
+    return version.starts_with("0.") && version.find('.', 2) == 3 && version < "0.6";
 }
 
 }  // namespace

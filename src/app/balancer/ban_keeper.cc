@@ -79,7 +79,7 @@ std::vector<service::ProtectedNetwork> BanKeeper::protected_networks() const {
     all.push_back({*parse_network("127.0.0.0/8"), "an address of this balancer"});
     for (const auto& each :
          providers::enumerate_network().value_or(std::vector<providers::InterfaceAddress>()))
-        all.push_back({service::network_of_one(each.address), "an address of this balancer"});
+        all.push_back({network_of_one(each.address), "an address of this balancer"});
     if (members_) std::ranges::move(members_(), std::back_inserter(all));
     return all;
 }

@@ -52,9 +52,11 @@ std::string weight_complaint(const std::string& text) {
 }
 
 int print_weight(const WeightWords& words) {
-    const auto answer =
-        ask_node(words.admin, "/v1/weight?application=" + percent_encoded(words.application))
-            .and_then([](const auto& got) { return parse_struct<admin::WeightAnswer>(got.body); });
+    const std::string target = "/v1/weight?application=" + percent_encoded(words.application);
+    if (words.admin.format == "json") return ask_and_print(words.admin, target);
+    const auto answer = ask_node(words.admin, target).and_then([](const auto& got) {
+        return parse_struct<admin::WeightAnswer>(got.body);
+    });
     if (!answer) return report_error(answer.error().message);
     std::string text = std::to_string(answer->weight);
     if (answer->weight != answer->configured)
@@ -65,6 +67,8 @@ int print_weight(const WeightWords& words) {
 
 int say_weight(const WeightWords& words) {
     if (words.weight.empty()) return print_weight(words);
+    if (words.admin.format == "json")
+        return report_error("--format applies only when the weight is shown", exit_usage);
     Json body = {{"application", words.application}};
     if (words.weight != default_word) body["weight"] = weight_of(words.weight);
     return act_and_print(words.admin, "/v1/weight", body);
@@ -95,6 +99,7 @@ void add_application_verbs(CLI::App& cli, Verbs& verbs) {
         ->type_name("N")
         ->check(weight_complaint);
     add_where(*weight, {said, &said->admin});
+    add_format(*weight, said->admin.format);
     verbs.push_back({weight, [said] { return say_weight(*said); }});
 }
 

@@ -12,11 +12,12 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
 #include <CLI/CLI.hpp>
 
 #include "app/cli/ask_node.h"
+#include "app/cli/command_flags.h"
 #include "app/config/sections.h"
-#include "text/canonical.h"
 #include "text/json.h"
 #include "text/json_writer.h"
 
@@ -51,7 +52,7 @@ struct Words {
     std::string target{};
     std::string reason{};
     std::string node{};
-    std::string timeout{};
+    Duration timeout{};
     std::vector<std::string> command{};
     bool wait = false;
     bool force = false;
@@ -74,15 +75,9 @@ CLI::App* add_command(CLI::App& parent, const char* verb, const char* what,
 }
 
 CLI::Option* add_timeout(CLI::App& command, Words& words) {
-    return command
-        .add_option("--timeout", words.timeout,
-                    "The timeout of each step (default: the drain-timeout setting, or 30s)")
-        ->type_name("DURATION")
-        ->transform([](const std::string& typed) {
-            const Result<Json> spelled = canonical::duration(typed);
-            if (!spelled) throw CLI::ValidationError(spelled.error().message);
-            return spelled->get<std::string>();
-        });
+    return add_duration(command, "--timeout",
+                        "The timeout of each step (default: the drain-timeout setting, or 30s)",
+                        words.timeout, std::chrono::hours{24});
 }
 
 CLI::Option* add_force(CLI::App& command, Words& words) {
@@ -101,7 +96,8 @@ int act(const Words& words, const std::string& target, Json body,
         const std::function<void(const std::string&)>& run = nullptr) {
     if (!words.application.empty()) body["application"] = words.application;
     if (!words.target.empty()) body["target"] = words.target;
-    if (!words.timeout.empty()) body["timeout"] = words.timeout;
+    if (words.timeout > Duration())
+        body["timeout"] = fmt::format("{}ms", words.timeout / std::chrono::milliseconds{1});
     if (words.force) body["force"] = true;
     return act_and_print(words.admin, target, body, run);
 }

@@ -9,23 +9,22 @@
 
 #include "app/config/layout.h"
 #include "app/config/sections.h"
-#include "text/canonical.h"
-#include "text/duration.h"
 #include "text/text_format.h"
+#include "text/time_span.h"
 
 namespace scrimp::app {
 
-void add_duration(CLI::App& verb, const char* flag, const char* help, Duration& value,
-                  Duration longest) {
+CLI::Option* add_duration(CLI::App& verb, const char* flag, const char* help, Duration& value,
+                          Duration longest) {
     const auto read = [flag, &value, longest](const std::string& typed) {
-        const auto given = canonical::duration(typed).and_then(read_text).and_then(parse_duration);
+        const auto given = parse_time_span(typed);
         if (!given) throw CLI::ValidationError(flag, given.error().message);
         if (*given < std::chrono::seconds{1} || *given > longest) {
             throw CLI::ValidationError(flag, "must be from 1 s to " + rough_text(longest));
         }
         value = *given;
     };
-    verb.add_option_function<std::string>(flag, read, help)->type_name("DURATION");
+    return verb.add_option_function<std::string>(flag, read, help)->type_name("DURATION");
 }
 
 void add_command_options(CLI::App& verb, CommandOptions& command, const char* print_help) {

@@ -11,8 +11,8 @@
 namespace scrimp::app {
 
 /// `value` and `command` must outlive the parsing.
-void add_duration(CLI::App& verb, const char* flag, const char* help, Duration& value,
-                  Duration longest);
+CLI::Option* add_duration(CLI::App& verb, const char* flag, const char* help, Duration& value,
+                          Duration longest);
 
 /// Adds --print, --dry-run and --timeout.
 void add_command_options(CLI::App& verb, CommandOptions& command,

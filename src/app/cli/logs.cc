@@ -1,7 +1,7 @@
 // `scrimplb events` and `scrimplb logs`.
-#include <algorithm>
 #include <cstdio>
 #include <memory>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -14,6 +14,7 @@
 #include "app/cli/verb.h"
 #include "base/ascii.h"
 #include "runtime/loop/timer.h"
+#include "text/dates.h"
 #include "text/json_fields.h"
 #include "text/json_writer.h"
 #include "text/time_span.h"
@@ -39,16 +40,20 @@ constexpr std::chrono::milliseconds follow_pause{500};
 
 struct LogWords : AdminOptions {
     bool follow = false;
-    std::string since = "0";
+    std::uint64_t after_event = 0;
+    std::optional<std::int64_t> first_second{};  ///< In Unix time.
     admin::RequestQuery query{};
 };
 
-/// The error for an invalid `since`; empty if it is valid.
-std::string since_complaint(const std::string& text) {
-    const bool is_number = !text.empty() && std::ranges::all_of(text, ascii::is_digit);
-    const auto duration = parse_time_span(text);
-    if (is_number || (duration && *duration > Duration::zero())) return {};
-    return "must be a time such as 10m, 2h or 7d, or the number of an event";
+void read_since(const std::string& typed, LogWords& words) {
+    const auto number = ascii::parse_integer<std::uint64_t>(typed);
+    const Result<std::int64_t> time = parse_since(typed, runtime::unix_seconds());
+    if (!number && !time) throw CLI::ValidationError("--since", time.error().message);
+    if (time && number != 0) {
+        words.first_second = *time;
+    } else {
+        words.after_event = number.value_or(0);
+    }
 }
 
 /// Prints the stored and the recent events as one JSON document.
@@ -63,12 +68,14 @@ int print_joined(Json events, const Result<runtime::AdminAnswer>& recent) {
 }
 
 int print_events(const LogWords& words, bool only_news) {
-    const std::string since = "?since=" + percent_encoded(words.since);
-    const bool is_number = std::ranges::all_of(words.since, ascii::is_digit);
+    const std::optional<std::int64_t> first = words.first_second;
+    const std::string since =
+        "?since=" + (first ? percent_encoded(rfc3339(*first)) : std::to_string(words.after_event));
     const auto earlier =
-        is_number ? Result<std::string>() : ask_optional(words, "/v1/history/events" + since);
+        first ? ask_optional(words, "/v1/history/events" + since) : Result<std::string>();
     if (!earlier) return report_error(earlier.error().message);
-    if (!is_number && *parse_time_span(words.since) > std::chrono::hours{admin::history_hours_max})
+    if (first && std::chrono::seconds{runtime::unix_seconds() - *first} >=
+                     std::chrono::hours{admin::history_hours_max + 1})
         report_error("outages, deployments and access changes are kept for only 30 days");
     Json stored =
         list_at(parse_json(*earlier, {.bytes_max = earlier->size()}).value_or(Json()), "events");
@@ -89,16 +96,15 @@ Result<admin::RequestList> ask_requests(AdminOptions node, const admin::RequestQ
             node,
             fmt::format("/v1/requests?site={}&failures={}&lines={}&after={}&visitor={}&status={}",
                         subject_in_query(query.site), query.failures_only, query.lines,
-                        percent_encoded(query.after), percent_encoded(query.visitor), query.status))
+                        percent_encoded(query.after), percent_encoded(query.visitor),
+                        percent_encoded(query.status)))
             .and_then(
                 [](const auto& answer) { return parse_struct<admin::RequestList>(answer.body); });
     return !list || list->fault.empty() ? list : fail(list->fault);
 }
 
 int print_requests(LogWords words) {
-    const Duration span = parse_time_span(words.since).value_or(Duration::zero());
-    const std::int64_t first_second =
-        span == Duration::zero() ? 0 : runtime::unix_seconds(runtime::now() - span);
+    const std::int64_t first_second = words.first_second.value_or(0);
     while (std::ferror(stdout) == 0) {
         auto list = ask_requests(words, words.query);
         if (!list) return report_error(list.error().message);
@@ -129,7 +135,10 @@ int run_logs(LogWords words, bool has_lines) {
     }
     if (const Result<void> valid = admin::check_filters(query); !valid)
         return report_error("--" + valid.error().message, exit_usage);
-    if (!has_lines && words.since != "0") query.lines = admin::listed_requests_max;
+    if (words.after_event != 0)
+        return report_error("--since: requests have no numbers; give a time such as 10m",
+                            exit_usage);
+    if (!has_lines && words.first_second) query.lines = admin::listed_requests_max;
     return print_requests(std::move(words));
 }
 
@@ -142,11 +151,10 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
         command->footer(footer);
         command->add_flag("-f,--follow", words->follow, "Keep printing new lines");
         command
-            ->add_option(
-                "--since", words->since,
-                "How far back to start, such as 10m, 2h or 7d, or an event number to start after")
-            ->type_name("TIME")
-            ->check(since_complaint);
+            ->add_option_function<std::string>(
+                "--since", [words](const std::string& typed) { read_since(typed, *words); },
+                "Where to start: 10m, 7d, a date, a timestamp, or the number of the previous event")
+            ->type_name("TIME");
         add_where(*command, words);
         add_format(*command, words->format);
         return command;
@@ -156,15 +164,22 @@ void add_log_verbs(CLI::App& cli, Verbs& verbs) {
                      [words] { return print_events(*words, words->format == "text"); }});
 
     CLI::App* const logs = add("logs", "Show a site's access log", logs_footer);
-    logs->add_option("site", words->query.site, "A domain, a URL or an application")
+    logs->add_option("site", words->query.site,
+                     "A domain, a URL, an application, or a visitor's address")
         ->type_name("SITE");
     logs->add_flag("--failures", words->query.failures_only,
                    "Show only responses with status 500 or higher");
-    logs->add_option("--status", words->query.status,
-                     "Show only responses with this status, such as 404 or 4xx")
+    const auto add_filter = [logs](const char* flag, std::string& list, const char* help) {
+        const auto add_value = [&list](const std::string& value) {
+            list.append(list.empty() ? "" : ",").append(value);
+        };
+        return logs->add_option_function<std::string>(flag, add_value, help)->trigger_on_parse();
+    };
+    add_filter("--status", words->query.status,
+               "Show only responses with these statuses, such as 403,404 or 4xx")
         ->type_name("CODE");
-    logs->add_option("--visitor", words->query.visitor,
-                     "Show only requests from this IP address or network")
+    add_filter("--visitor", words->query.visitor,
+               "Show only requests from these IP addresses or networks")
         ->type_name("ADDRESS");
     const CLI::Option* const lines =
         logs->add_option("-n,--lines", words->query.lines,

@@ -9,6 +9,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "app/cli/command_flags.h"
 #include "app/cli/verb.h"
 #include "base/strings.h"
 #include "runtime/host/files.h"
@@ -17,7 +18,6 @@
 #include "service/admission/permit.h"
 #include "text/canonical.h"
 #include "text/dates.h"
-#include "text/duration.h"
 
 namespace scrimp::app {
 namespace {
@@ -41,7 +41,7 @@ struct TokenOptions {
     std::vector<std::string> domains{};
     std::vector<std::string> ports{};
     std::vector<std::string> cidrs{};
-    std::string expires{};
+    Duration expires{};
     std::string permit{};
 };
 
@@ -71,19 +71,6 @@ int make_key(const TokenOptions& options) {
     return 0;
 }
 
-/// Parses a duration such as "90d", "12h" or "30m". Returns its end in Unix seconds, counted from
-/// now.
-Result<std::int64_t> parse_end(const std::string& text) {
-    const auto duration = canonical::duration(text).and_then(read_text).and_then(parse_duration);
-    // Longer than any key is kept.
-    constexpr std::chrono::hours years_100{24 * 36'500};
-    if (!duration || *duration < std::chrono::seconds{1} || *duration > years_100) {
-        return fail("--expires: '" + text + "' is not a time like 90d, 12h or 30m");
-    }
-    return runtime::unix_seconds() +
-           std::chrono::duration_cast<std::chrono::seconds>(*duration).count();
-}
-
 Result<service::Permit> permit_of(const TokenOptions& options) {
     service::Permit permit;
     permit.node = options.node;
@@ -102,15 +89,11 @@ Result<service::Permit> permit_of(const TokenOptions& options) {
         if (!range) return fail("--ports: '" + port + "' " + range.error().message);
         permit.scope.ports.push_back(*range);
     }
-    for (const std::string& cidr : options.cidrs) {
-        const auto network = canonical::network(cidr).and_then(read_text).and_then(parse_network);
-        if (!network) return fail("--cidrs: " + network.error().message);
-        permit.networks.push_back(*network);
-    }
-    if (options.expires.empty()) return permit;
-    const auto end = parse_end(options.expires);
-    if (!end) return tl::unexpected(end.error());
-    permit.expires = *end;
+    const Result<std::vector<Network>> networks = canonical::networks(options.cidrs);
+    if (!networks) return fail("--cidrs: " + networks.error().message);
+    permit.networks = *networks;
+    if (options.expires > Duration())
+        permit.expires = runtime::unix_seconds() + options.expires / std::chrono::seconds{1};
     return permit;
 }
 
@@ -182,9 +165,9 @@ void add_token_verbs(CLI::App& cli, Verbs& verbs) {
     made->add_option("--cidrs", options->cidrs, "The nodes' networks (default: all)")
         ->type_name("CIDR,...")
         ->delimiter(',');
-    made->add_option("--expires", options->expires,
-                     "The permit's lifetime, such as 90d or 12h (default: unlimited)")
-        ->type_name("TIME");
+    add_duration(*made, "--expires",
+                 "The permit's lifetime, such as 90d or 12h (default: unlimited)", options->expires,
+                 std::chrono::days{36'500});
     verbs.push_back({made, [options] { return make_permit(*options); }});
 
     CLI::App* const shown =

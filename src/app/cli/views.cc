@@ -5,6 +5,7 @@
 
 #include "admin/history/hour_record.h"
 #include "app/cli/ask_node.h"
+#include "runtime/loop/timer.h"
 #include "text/time_span.h"
 #include "text/url.h"
 
@@ -63,14 +64,18 @@ void add_status_verb(CLI::App& cli, Verbs& verbs) {
     CLI::Option* const site =
         command->add_option("site", options->site, "A domain, a URL or an application")
             ->type_name("SITE");
-    command->add_option("--since", options->since, "The period of the site's history, up to 30d")
+    command
+        ->add_option("--since", options->since,
+                     "The start of the site's history, such as 7d or a date; at most 30d ago")
         ->type_name("TIME")
         ->needs(site)
-        ->check([](const std::string& text) {
-            const Result<Duration> span = parse_time_span(text);
-            if (!span) return span.error().message;
-            return std::string(
-                *span > std::chrono::hours{admin::history_hours_max} ? "must be at most 30d" : "");
+        ->transform([](const std::string& typed) {
+            const std::int64_t now = runtime::unix_seconds();
+            const Result<std::int64_t> since = parse_since(typed, now);
+            if (!since) throw CLI::ValidationError(since.error().message);
+            if (std::chrono::seconds{now - *since} > std::chrono::hours{admin::history_hours_max})
+                throw CLI::ValidationError("must be at most 30d");
+            return std::to_string(now - *since) + "s";
         });
     add_where(*command, options);
     add_format(*command, options->format);

@@ -2,9 +2,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <fmt/format.h>
@@ -14,8 +16,10 @@
 #include "app/cli/qr_code.h"
 #include "app/setup/arguments.h"
 #include "app/setup/share.h"
-#include "service/application/share_links.h"
+#include "base/quoting.h"
+#include "base/strings.h"
 #include "service/queries/bans.h"
+#include "text/canonical.h"
 
 namespace scrimp::app {
 namespace {
@@ -40,6 +44,7 @@ constexpr const char* ban_footer =
     "  scrimplb ban 203.0.113.7 --for 1d\n";
 
 constexpr const char* unban_footer =
+    "With a network, the command also ends all bans within that network.\n"
     "Example:\n"
     "  scrimplb unban 203.0.113.7\n";
 
@@ -62,13 +67,29 @@ int run_on_site(const VisitorArguments& arguments, Run run) {
     }));
 }
 
-int run_share(const VisitorArguments& arguments, bool has_name) {
+/// Other tools have these words as subcommands. As a name, each would create a link by accident.
+bool is_command_word(const std::string& name) {
+    constexpr auto words = std::to_array<std::string_view>(
+        {"delete", "disable", "help", "none", "remove", "revoke", "rm", "show", "status", "stop"});
+    return canonical::flag(name) || std::ranges::count(words, lower(name)) > 0;
+}
+
+int run_share(const VisitorArguments& arguments) {
     ShareRequest request = arguments.request;
-    if (!has_name && (request.lifetime > Duration() || request.makes_private))
-        return report_error("a new link needs a name after the site", exit_usage);
-    if (!has_name) return run_on_site(arguments, print_links);
-    if (const Result<void> named = service::check_share_name(request.name); !named)
-        return report_error(named.error().message, exit_usage);
+    const bool as_json = arguments.admin.format == "json";
+    if (request.name.empty() || lower(request.name) == "list" || lower(request.name) == "ls") {
+        if (request.lifetime > Duration() || request.makes_private)
+            return report_error("a new link needs a name after the site", exit_usage);
+        return run_on_site(arguments, [as_json](const service::Site& site, const LocalNode& node) {
+            return print_links(site, node, as_json);
+        });
+    }
+    if (as_json) return report_error("--format applies only to the list of links", exit_usage);
+    if (is_command_word(request.name))
+        return report_error(in_quotes(request.name) + " cannot be a link's name", exit_usage);
+    const Result<std::string> name = read_link_name(request.name);
+    if (!name) return report_error(name.error().message, exit_usage);
+    request.name = *name;
     return run_on_site(arguments, [&](const service::Site& site, const LocalNode& node) {
         request.site = site;
         return share(request, node, arguments.command, [](const std::string& url) {
@@ -78,18 +99,28 @@ int run_share(const VisitorArguments& arguments, bool has_name) {
 }
 
 int run_unshare(const VisitorArguments& arguments) {
+    const Result<Json> typed = canonical::list_of_words(arguments.words, canonical::text);
+    std::vector<std::string> names;
+    for (const Json& each : typed.value_or(Json::array())) {
+        const Result<std::string> name = read_text(each).and_then(read_link_name);
+        if (!name) return report_error(name.error().message, exit_usage);
+        names.push_back(*name);
+    }
     return run_on_site(arguments, [&](const service::Site& site, const LocalNode& node) {
-        return unshare(site, arguments.words, node, arguments.command);
+        return unshare(site, names, node, arguments.command);
     });
 }
 
 int run_ban(const VisitorArguments& arguments, const std::string& path) {
-    const std::vector<std::string>& addresses = arguments.words;
     // A script with an empty variable must not take the list for a successful ban.
-    if (addresses.empty() && arguments.request.lifetime > Duration())
+    if (arguments.words.empty() && arguments.request.lifetime > Duration())
         return report_error("a new ban needs an address", exit_usage);
-    if (addresses.empty()) return ask_and_print(arguments.admin, "/v1/bans");
-    if (addresses.size() > service::bans_per_command_max) {
+    if (arguments.words.empty()) return ask_and_print(arguments.admin, "/v1/bans");
+    if (arguments.admin.format == "json")
+        return report_error("--format applies only to the list of bans", exit_usage);
+    const Result<std::vector<Network>> networks = canonical::networks(arguments.words);
+    if (!networks) return report_error(networks.error().message, exit_usage);
+    if (networks->size() > service::bans_per_command_max) {
         return report_error(
             fmt::format("one command takes at most {0} addresses. Nothing was changed. Divide a "
                         "longer list with `xargs -n {0}`",
@@ -97,11 +128,7 @@ int run_ban(const VisitorArguments& arguments, const std::string& path) {
             exit_usage);
     }
     Json body;
-    for (const std::string& each : addresses) {
-        const Result<Network> network = service::parse_banned_network(each);
-        if (!network) return report_error(network.error().message, exit_usage);
-        body["addresses"].push_back(network->text());
-    }
+    for (const Network& each : *networks) body["addresses"].push_back(each.text());
     if (const auto seconds = arguments.request.lifetime / std::chrono::seconds{1}; seconds > 0)
         body["for"] = std::to_string(seconds) + "s";
     return act_and_print(arguments.admin, path, body);
@@ -134,14 +161,13 @@ void add_visitor_verbs(CLI::App& cli, Verbs& verbs) {
 
     CLI::App& shares = add("share", "Create a link that lets one person into a site", share_footer);
     add_shared_site(shares, *arguments);
-    const CLI::Option* const name =
-        shares.add_option("name", arguments->request.name, "Who the link is for")
-            ->type_name("NAME");
+    shares.add_option("name", arguments->request.name, "Who the link is for")->type_name("NAME");
     add_duration(shares, "--for", "End the link after this time, such as 7d (default: never)",
                  arguments->request.lifetime, link_lifetime_max);
     shares.add_flag("--make-private", arguments->request.makes_private,
                     "Continue without asking if the link makes a public site private");
-    verbs.push_back({&shares, [arguments, name] { return run_share(*arguments, !name->empty()); }});
+    add_format(shares, arguments->admin.format);
+    verbs.push_back({&shares, [arguments] { return run_share(*arguments); }});
 
     CLI::App& unshares = add("unshare", "End a link", unshare_footer);
     add_shared_site(unshares, *arguments);
@@ -154,6 +180,7 @@ void add_visitor_verbs(CLI::App& cli, Verbs& verbs) {
     add_addresses(bans);
     add_duration(bans, "--for", "End the ban after this time, such as 1d (default: never)",
                  arguments->request.lifetime, service::ban_duration_max);
+    add_format(bans, arguments->admin.format);
     verbs.push_back({&bans, [arguments] { return run_ban(*arguments, "/v1/ban"); }});
 
     CLI::App& unbans = add("unban", "End a ban", unban_footer);

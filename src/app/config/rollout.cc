@@ -51,7 +51,7 @@ constexpr auto rollout_table = std::to_array<BalancerRow>({
     {"check-timeout", command_timeout, R"("30s")", Shown::All, Needs::Restart,
      "the timeout of `check-command`",
      [](const Setting& key, auto& to) { key.into(to.rollout.check_timeout); }},
-    {"reload-timeout", command_timeout, R"("10s")", Shown::All, Needs::Restart,
+    {"reload-timeout", command_timeout, R"("30s")", Shown::All, Needs::Restart,
      "the timeout of `reload-command`",
      [](const Setting& key, auto& to) { key.into(to.rollout.reload_timeout); }},
     {"reload-burst", takes::number(1, 1000), "10", Shown::All, Needs::Restart,

@@ -28,10 +28,10 @@ void RunningNode::open_api() {
                       own_applications);
     if (balancer()) add_release(api_.router, *routes(), *deliveries(), *peers_.records);
     if (balancer()) serve_purges(peers_.calls, *routes(), *deliveries());
-    add_purge_route(api_.router, sources, peers_.balancers, peers_.calls,
+    add_purge_route(api_.router, peers_.balancers, peers_.calls,
                     [this] { return absent_balancers(); });
     if (balancer()) serve_failbacks(peers_.calls, *routes(), *deliveries());
-    add_failback_route(api_.router, sources, peers_.balancers, peers_.calls,
+    add_failback_route(api_.router, peers_.balancers, peers_.calls,
                        [this] { return absent_balancers(); });
     peers_.bans = std::make_unique<BanDriver>(
         BanDriver::Parts{api_.router, sources, peers_.balancers, peers_.calls,
@@ -77,12 +77,13 @@ void RunningNode::start_notifications(const AdminSources& sources) {
 
 void RunningNode::start_monitoring(const AdminSources& sources) {
     if (balancer()) {
-        balancing_.reach = std::make_unique<ReachDriver>(ReachDriver::Parts{
-            api_.router, config_, files_, balancer()->request_log().thread(),
-            balancer()->registry(), balancer()->proxy(), *peers_.acme, peers_.calls, [this] {
-                return peers_.balancers.all().size() > 1 ||
-                       !peers_.offline.absent_balancers().empty();
-            }});
+        balancing_.reach = std::make_unique<ReachDriver>(
+            ReachDriver::Parts{api_.router, config_, files_, balancer()->request_log().thread(),
+                               balancer()->registry(), balancer()->proxy(),
+                               balancer()->router_watch(), *peers_.acme, peers_.calls, [this] {
+                                   return peers_.balancers.all().size() > 1 ||
+                                          !peers_.offline.absent_balancers().empty();
+                               }});
         balancer()->folders().use_baseline(balancing_.reach->baseline(),
                                            [this] { balancing_.reach->store_baseline(); });
         start_visits();

@@ -30,10 +30,10 @@ Result<HistoryQuery> read_history_query(const admin::Request& request) {
     auto given = request.query;
     const Result<admin::Format> format = admin::format_of(request);
     if (!format) return tl::unexpected(format.error());
-    const Result<Duration> span = parse_time_span(given.try_emplace("since", "30d").first->second);
-    if (!span) return fail("since: " + span.error().message);
-    return HistoryQuery{*format == admin::Format::Json, *span / std::chrono::seconds{1},
-                        given["site"]};
+    const std::int64_t now = runtime::unix_seconds();
+    const auto since = parse_since(given.try_emplace("since", "30d").first->second, now);
+    if (!since) return fail("since: " + since.error().message);
+    return HistoryQuery{*format == admin::Format::Json, now - *since, given["site"]};
 }
 
 void send_history(const HistoryQuery& query, const AdminSources& sources, HistoryDriver* history,
@@ -64,7 +64,7 @@ void send_history(const HistoryQuery& query, const AdminSources& sources, Histor
         response.degraded = !std::ranges::all_of(sites, admin::is_well);
         reply->send(response);
     };
-    history == nullptr ? send(empty) : history->read(std::move(empty), send);
+    history == nullptr ? send(empty) : history->read(std::move(empty), read_only_step(reply, send));
 }
 
 /// Sends the stored events that are older than those of GET /v1/events.
@@ -73,7 +73,7 @@ void send_earlier_events(const HistoryQuery& query, const admin::EventLog& log,
     const std::int64_t now = runtime::unix_seconds();
     const std::vector<admin::Event> logged = log.behind(0);
     const std::int64_t end = logged.empty() ? now : logged.front().at;
-    history.read({now, query.hours() + 1, {}, false}, [=](const Result<admin::HistoryView>& view) {
+    const auto send = [=](const Result<admin::HistoryView>& view) {
         if (!view) return reply->send(admin::problem(503, view.error().message));
         std::vector<admin::Event> events;
         if (std::string omitted = view->omission_text(); !omitted.empty()) {
@@ -94,7 +94,8 @@ void send_earlier_events(const HistoryQuery& query, const admin::EventLog& log,
         }
         reply->send(query.response(query.wants_json ? admin::events_json(events)
                                                     : admin::events_text(events)));
-    });
+    };
+    history.read({now, query.hours() + 1, {}, false}, read_only_step(reply, send));
 }
 
 }  // namespace

@@ -18,9 +18,12 @@
 #include "plan/sites/path_inheritance.h"
 #include "runtime/host/files.h"
 #include "runtime/host/idn.h"
+#include "runtime/host/transliteration.h"
+#include "service/application/share_links.h"
 #include "text/canonical.h"
 #include "text/edited_text.h"
 #include "text/text_format.h"
+#include "text/time_span.h"
 
 namespace scrimp::app {
 namespace {
@@ -155,6 +158,10 @@ Result<service::Site> read_site(const std::string& typed) {
     return service::parse_site(typed, runtime::domain_in_punycode);
 }
 
+Result<std::string> read_link_name(const std::string& typed) {
+    return service::share_name_of(typed, runtime::transliterated(canonical::plain_text(typed)));
+}
+
 Result<void> check_not_switch(const KeySpec& key, const std::string& word) {
     // Values of the other kinds are checked exactly, and these three keys can be turned off.
     using enum ValueKind;
@@ -176,6 +183,10 @@ Result<Json> read_value(const KeySpec& key, const std::vector<std::string>& word
                         const std::string& domain) {
     if (const Result<void> checked = check_not_switch(key, words.front()); !checked)
         return tl::unexpected(checked.error());
+    if (key.type.kind == ValueKind::Interval) {
+        if (const Result<void> unit = check_time_unit(words.front()); !unit)
+            return tl::unexpected(unit.error());
+    }
     const bool may_be_secret = key.shown == Shown::Nothing && key.type.kind != ValueKind::Path;
     const auto values = may_be_secret ? with_secrets_read(key, words, domain) : words;
     if (!values) return tl::unexpected(values.error());
@@ -276,8 +287,11 @@ Result<plan::SetRequest> read_edit_request(const std::string& site, const std::s
     const bool is_by_name = name == service::option_key::basic_auth ||
                             name == service::option_key::share ||
                             name == service::option_key::redirects || plan::is_header_key(name);
-    const Result<Json> removed =
-        is_by_name ? Json(typed.removed) : read_list_entries(*spec, typed.removed, "");
+    std::vector<std::string> names = typed.removed;
+    for (std::string& each : names) {
+        if (name == service::option_key::share) each = read_link_name(each).value_or(each);
+    }
+    const Result<Json> removed = is_by_name ? Json(names) : read_list_entries(*spec, names, "");
     if (!removed) return tl::unexpected(removed.error());
     return plan::SetRequest{
         .site = *parsed, .options = {{name, true}}, .edit = plan::ListEdit{*added, *removed}};

@@ -19,6 +19,8 @@ namespace scrimp::app {
 using OptionFlags = std::map<std::string, std::vector<std::string>>;
 
 [[nodiscard]] Result<service::Site> read_site(const std::string& typed);
+/// Returns the name under which a link is stored: "aunt-mary" for "Aunt Mary".
+[[nodiscard]] Result<std::string> read_link_name(const std::string& typed);
 
 /// Rejects a word such as "off" if it would become a domain, a user, a file or a command.
 [[nodiscard]] Result<void> check_not_switch(const KeySpec& key, const std::string& word);

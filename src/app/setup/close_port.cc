@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <set>
 #include <vector>
@@ -128,10 +129,15 @@ void report_closed(admin::TransportPort port, const std::set<Endpoint>& balancer
                                          port.text(), fmt::join(allowed, ", "), port.number));
 }
 
+std::string typed_port_text(std::span<const admin::TransportPort> typed) {
+    return typed.size() == 1 ? typed.front().text() : std::to_string(typed.front().number);
+}
+
 }  // namespace
 
-Result<void> close_port(std::uint16_t number, const NodeClient& node,
+Result<void> close_port(std::span<const admin::TransportPort> typed, const NodeClient& node,
                         const CommandOptions& command) {
+    const std::uint16_t number = typed.front().number;
     if (number == admin::ssh_port)
         return fail("closing port 22 could lock you out of this machine. Use your own firewall");
     auto ports = check_firewall_access().and_then(stored_closed_ports);
@@ -141,8 +147,7 @@ Result<void> close_port(std::uint16_t number, const NodeClient& node,
     const auto balancers = public_balancers(node);
     if (!balancers) return tl::unexpected(balancers.error());
     std::vector<admin::TransportPort> closing;
-    for (const bool is_udp : {false, true}) {
-        const admin::TransportPort port{number, is_udp};
+    for (const admin::TransportPort port : typed) {
         if (!ports->contains(port) &&
             std::ranges::count(findings->ports, port, &admin::PortFinding::port) == 0)
             continue;
@@ -152,7 +157,7 @@ Result<void> close_port(std::uint16_t number, const NodeClient& node,
     if (closing.empty()) {
         return fail(fmt::format(
             "no application that this machine serves listens on port {} of a public address",
-            number));
+            typed_port_text(typed)));
     }
     if (runtime::find_program("nft").empty()) {
         if (auto installed = install_packages({"nftables"}, "the firewall rule", command);
@@ -165,12 +170,14 @@ Result<void> close_port(std::uint16_t number, const NodeClient& node,
     return load_at_boot();
 }
 
-Result<void> reopen_port(std::uint16_t number, const NodeClient& node,
+Result<void> reopen_port(std::span<const admin::TransportPort> typed, const NodeClient& node,
                          const CommandOptions& command) {
     auto ports = check_firewall_access().and_then(stored_closed_ports);
     if (!ports) return tl::unexpected(ports.error());
-    if (ports->erase({number, false}) + ports->erase({number, true}) == 0)
-        return fail(fmt::format("port {} was not closed with `scrimplb close-port`", number));
+    const std::string name = "port " + typed_port_text(typed);
+    std::size_t reopened = 0;
+    for (const admin::TransportPort port : typed) reopened += ports->erase(port);
+    if (reopened == 0) return fail(name + " was not closed with `scrimplb close-port`");
     if (Result<void> loaded = load_closed_ports(*ports); !loaded) return loaded;
     if (ports->empty()) {
         (void)systemctl("stop", closed_ports_unit);
@@ -179,7 +186,7 @@ Result<void> reopen_port(std::uint16_t number, const NodeClient& node,
         std::filesystem::remove(closed_ports_unit_file, ignored);
         std::filesystem::remove(closed_ports_file, ignored);
     }
-    command.report("reopened", fmt::format("port {}", number));
+    command.report("reopened", name);
     (void)checked_ports(node);
     return {};
 }
@@ -197,7 +204,9 @@ void offer_to_close_ports(const std::string& domain, const NodeClient& node,
                                    each.port.number))
                 .value_or(""));
         if (reply != "y" && reply != "yes") continue;
-        if (const Result<void> closed = close_port(each.port.number, node, command); !closed)
+        const std::array<admin::TransportPort, 2> both{
+            {{each.port.number, false}, {each.port.number, true}}};
+        if (const Result<void> closed = close_port(both, node, command); !closed)
             CommandOptions::warn(closed.error().message);
     }
 }

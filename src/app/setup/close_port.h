@@ -2,9 +2,10 @@
 // admin/reach/closed_ports.h describes the rules.
 #pragma once
 
-#include <cstdint>
+#include <span>
 #include <string>
 
+#include "admin/reach/closed_ports.h"
 #include "app/commands/node_client.h"
 #include "app/setup/command_options.h"
 #include "base/result.h"
@@ -12,11 +13,12 @@
 namespace scrimp::app {
 
 /// Fails without a change unless one of this machine's applications uses the port publicly, or the
-/// port is closed already. In that case, the balancers' addresses are updated.
-[[nodiscard]] Result<void> close_port(std::uint16_t number, const NodeClient& node,
-                                      const CommandOptions& command);
-[[nodiscard]] Result<void> reopen_port(std::uint16_t number, const NodeClient& node,
-                                       const CommandOptions& command);
+/// port is closed already. In that case, the balancers' addresses are updated. `typed` is one
+/// port number, with TCP, UDP or both.
+[[nodiscard]] Result<void> close_port(std::span<const admin::TransportPort> typed,
+                                      const NodeClient& node, const CommandOptions& command);
+[[nodiscard]] Result<void> reopen_port(std::span<const admin::TransportPort> typed,
+                                       const NodeClient& node, const CommandOptions& command);
 
 /// Prints each port through which visitors can bypass the domain's guards. At a terminal, it offers
 /// to close the port.

@@ -81,9 +81,10 @@ Result<int> unshare(const service::Site& site, const std::vector<std::string>& n
     });
 }
 
-Result<int> print_links(const service::Site& site, const LocalNode& node) {
-    return read_shared_site(site, node).map([](const plan::SharedSite& found) {
-        std::fputs(found.listing(runtime::unix_seconds()).c_str(), stdout);
+Result<int> print_links(const service::Site& site, const LocalNode& node, bool as_json) {
+    return read_shared_site(site, node).map([as_json](const plan::SharedSite& found) {
+        const std::int64_t now = runtime::unix_seconds();
+        std::fputs((as_json ? found.json_listing(now) : found.listing(now)).c_str(), stdout);
         return 0;
     });
 }

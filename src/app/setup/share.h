@@ -23,6 +23,7 @@ struct ShareRequest {
                                 void (*made)(const std::string& url));
 [[nodiscard]] Result<int> unshare(const service::Site& site, const std::vector<std::string>& names,
                                   const LocalNode& node, const CommandOptions& command);
-[[nodiscard]] Result<int> print_links(const service::Site& site, const LocalNode& node);
+[[nodiscard]] Result<int> print_links(const service::Site& site, const LocalNode& node,
+                                      bool as_json);
 
 }  // namespace scrimp::app

@@ -281,8 +281,10 @@ class SiteDriver {
 
     [[nodiscard]] plan::StepResult load_restored() const {
         if (!changes_anything()) return {};
-        return delivery_result(
-            node_.client.act("/v1/reload", {{"timeout", timeout_text(command_)}}));
+        // A reload that waits would report that the change is kept.
+        const auto loaded = node_.client.act("/v1/reload", {{"wait", false}});
+        return delivery_result(loaded ? ask_if_served(node_.client, command_, std::nullopt)
+                                      : loaded);
     }
 
     const SiteCommand& site_;

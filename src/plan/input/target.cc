@@ -65,6 +65,8 @@ Result<std::string> parse_target_host(std::string_view host) {
     return name->text();
 }
 
+}  // namespace
+
 Result<PortTarget> parse_port_target(std::string_view text) {
     PortTarget target;
     if (const Result<void> taken = take_protocol(text, target); !taken)
@@ -85,8 +87,6 @@ Result<PortTarget> parse_port_target(std::string_view text) {
         return target;
     });
 }
-
-}  // namespace
 
 std::string FileSystem::absolute(std::string_view path) const {
     return (std::filesystem::path(working_directory) / path).lexically_normal();

@@ -44,6 +44,9 @@ struct FileSystem {
     [[nodiscard]] std::string absolute(std::string_view path) const;
 };
 
+/// Accepts the targets of parse_target() that are not paths.
+[[nodiscard]] Result<PortTarget> parse_port_target(std::string_view text);
+
 /// Accepts "8080", "8080/udp", "nas.lan:5000", "https://[::1]:8443", "./site" and "unix:/run/a".
 [[nodiscard]] Result<Target> parse_target(std::string_view typed, const FileSystem& files);
 

@@ -19,8 +19,8 @@ namespace {
 std::string entry_name(std::string_view key, const Json& entry) {
     if (entry.is_object()) return string_at(entry, "from");
     const std::string text = entry.is_string() ? entry.get<std::string>() : json_text(entry);
-    if (key == service::option_key::basic_auth || key == service::option_key::share)
-        return text.substr(0, text.find(':'));
+    if (key == service::option_key::basic_auth) return text.substr(0, text.find(':'));
+    if (key == service::option_key::share) return lower(text.substr(0, text.find(':')));
     if (key == service::option_key::redirects) return text.substr(0, text.find('='));
     if (key == service::option_key::paths) return std::string(service::without_slash(text));
     return lower(is_header_key(key) ? text.substr(0, text.find_first_of(":=")) : text);
@@ -38,8 +38,7 @@ Result<void> check_uncovered(const std::string& name, const Json& list, const Js
         const auto inner = read_text(each).and_then(parse_network);
         for (const Json& other : list) {
             const auto outer = read_text(other).and_then(parse_network);
-            if (!inner || !outer || inner->prefix < outer->prefix || !outer->contains(inner->base))
-                continue;
+            if (!inner || !outer || !outer->includes(*inner)) continue;
             return fail(fmt::format(
                 "{} would still include {}, because it lists {}. Nothing was changed. Replace that "
                 "network with smaller ones, or remove it too",
@@ -52,7 +51,10 @@ Result<void> check_uncovered(const std::string& name, const Json& list, const Js
 }  // namespace
 
 Json with_entries(std::string_view key, const Json& list, const Json& added) {
-    Json result = list;
+    // Version 0.6.0 has stored links whose names differ only in case. A new link replaces them all.
+    Json result = key == service::option_key::share && !added.empty()
+                      ? without_entries(key, list, added)
+                      : list;
     for (const auto& [name, entry] : added.items()) {
         if (added.is_object()) {
             result = without_entries(key, result, Json::array({name}));

@@ -49,6 +49,12 @@ Result<void> settle_protocol(ServeRequest& request) {
         return contradiction(file_key::protocol, target_text(*request.target));
     if (flag) protocol = *flag;
     const service::Site& site = request.site;
+    // On the ports of HTTP, `--tls` is more likely meant for a web site, which has TLS anyway.
+    if (!protocol && port != nullptr && site.scheme == service::Scheme::Unspecified &&
+        canonical::flag(value_of(request.options, service::option_key::tls)) == Json(true) &&
+        request.listen_port != service::standard_https_port &&
+        request.listen_port != service::standard_http_port)
+        protocol = port->protocol = Protocol::Tcp;
     request.protocol = protocol.value_or(site.protocol().value_or(Protocol::Http));
     const bool is_stream = service::is_stream(request.protocol);
     const bool fits = site.protocol() ? site.protocol() == request.protocol && port != nullptr

@@ -11,6 +11,7 @@
 #include "service/sites/changed_applications.h"
 #include "service/table/places.h"
 #include "text/dates.h"
+#include "text/json_writer.h"
 #include "text/table.h"
 #include "text/text_format.h"
 
@@ -18,7 +19,9 @@ namespace scrimp::plan {
 namespace {
 
 bool has_link_named(const service::Options& options, const std::string& name) {
-    return options.share && std::ranges::count(*options.share, name, &service::ShareLink::name) > 0;
+    return options.share && std::ranges::any_of(*options.share, [&name](const auto& each) {
+               return equal_but_for_case(each.name, name);
+           });
 }
 
 }  // namespace
@@ -64,20 +67,43 @@ std::string SharedSite::url_with(const std::string& key) const {
                        is_root_ ? "/" : "", service::share_key_parameter, key);
 }
 
+std::vector<std::pair<std::string, service::ShareLink>> SharedSite::labeled_links() const {
+    std::vector<std::pair<std::string, service::ShareLink>> all;
+    const std::vector<service::ShareLink> own = links();
+    all.reserve(own.size());
+    for (const service::ShareLink& each : own) all.emplace_back(label_, each);
+    for (const auto& [label, options] : inner_) {
+        for (const service::ShareLink& each : options.share.value_or(own)) {
+            if (!std::ranges::binary_search(own, each)) all.emplace_back(label, each);
+        }
+    }
+    return all;
+}
+
+std::string SharedSite::json_listing(std::int64_t now) const {
+    JsonWriter json;
+    json.begin_object();
+    json.begin_list("links");
+    for (const auto& [label, link] : labeled_links()) {
+        json.begin_object();
+        json.field("name", link.name);
+        json.field("site", label);
+        if (link.expires != 0) json.field("ends", rfc3339(link.expires));
+        json.field("expired", is_expired_link(link, now));
+        json.end_object();
+    }
+    json.end_list();
+    json.end_object();
+    return std::move(json).take();
+}
+
 std::string SharedSite::listing(std::int64_t now) const {
     TextTable table({"NAME", "SITE", "ENDS"});
-    const auto add = [&](const std::string& label, const service::ShareLink& link) {
+    for (const auto& [label, link] : labeled_links()) {
         table.add({link.name, label,
                    link.expires == 0
                        ? "never"
                        : rfc3339(link.expires) + (is_expired_link(link, now) ? " (expired)" : "")});
-    };
-    const std::vector<service::ShareLink> own = links();
-    for (const service::ShareLink& each : own) add(label_, each);
-    for (const auto& [label, options] : inner_) {
-        for (const service::ShareLink& each : options.share.value_or(own)) {
-            if (!std::ranges::binary_search(own, each)) add(label, each);
-        }
     }
     if (!table.empty()) return table.text();
     return fmt::format("{0} has no links{1}. To create one, run `scrimplb share {0} NAME`.\n",
@@ -138,7 +164,8 @@ std::vector<std::string> SharedSite::notes_on_adding(const std::string& name) co
 std::vector<std::string> SharedSite::notes_on_removing(
     const std::vector<std::string>& names) const {
     const auto is_removed = [&names](const service::ShareLink& each) {
-        return std::ranges::count(names, each.name) > 0;
+        return std::ranges::any_of(
+            names, [&each](const auto& name) { return equal_but_for_case(each.name, name); });
     };
     if (!needs_link(options_) || !std::ranges::all_of(links(), is_removed)) return {};
     return {fmt::format(

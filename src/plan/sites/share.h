@@ -24,8 +24,9 @@ class SharedSite {
     [[nodiscard]] std::string url_with(const std::string& key) const;
     /// Returns the names and the ends of the links as a table.
     [[nodiscard]] std::string listing(std::int64_t now) const;
+    [[nodiscard]] std::string json_listing(std::int64_t now) const;
 
-    /// A link with the same name is replaced. A full list drops its expired links.
+    /// A link with the same name, in any case, is replaced. A full list drops its expired links.
     [[nodiscard]] SetRequest adding(const service::ShareLink& link, std::int64_t now) const;
     /// Fails if one of the names has no link.
     [[nodiscard]] Result<SetRequest> removing(const std::vector<std::string>& names) const;
@@ -37,6 +38,8 @@ class SharedSite {
 
   private:
     [[nodiscard]] std::vector<service::ShareLink> links() const;
+    /// Returns the links of the site and those that only a path has, each with its site's label.
+    [[nodiscard]] std::vector<std::pair<std::string, service::ShareLink>> labeled_links() const;
     [[nodiscard]] SetRequest request_for(ListEdit edit) const;
 
     service::Site site_;

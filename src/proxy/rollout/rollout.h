@@ -43,8 +43,8 @@ struct RolloutConfig {
     DebounceConfig debounce = {};
     /// nginx -t takes half a second for 5,000 applications; the rest is for a machine under load.
     Duration check_timeout = std::chrono::seconds{30};
-    /// The command only signals the proxy, and no other rollout can begin while it hangs.
-    Duration reload_timeout = std::chrono::seconds{10};
+    /// The command may parse the whole configuration. No other rollout can begin while it hangs.
+    Duration reload_timeout = std::chrono::seconds{30};
     Duration confirm_timeout = std::chrono::seconds{10};
     Duration retry_min = std::chrono::seconds{1};
     Duration retry_max = std::chrono::seconds{60};

@@ -19,6 +19,20 @@ constexpr std::size_t share_hash_digits = 32;
 /// The end of the year 9999, which is the last time that can be printed.
 constexpr std::int64_t share_expiry_max = 253'402'300'799;
 
+bool is_share_name_char(char c) {
+    return ascii::is_alphanumeric_or("._@-", c);
+}
+
+Result<void> check_share_name(std::string_view name) {
+    if (!name.empty() && name.size() <= share_name_chars_max &&
+        std::ranges::all_of(name, is_share_name_char))
+        return {};
+    return fail(fmt::format(
+        "'{}' is not a valid name for a link: use 1 to {} letters from a to z, digits and any of "
+        "._@-",
+        printable(name, 2 * share_name_chars_max), share_name_chars_max));
+}
+
 }  // namespace
 
 NewShareLink make_share_link(std::string name, ByteView secret, std::int64_t expires) {
@@ -28,15 +42,19 @@ NewShareLink make_share_link(std::string name, ByteView secret, std::int64_t exp
     return {std::move(link), std::move(key)};
 }
 
-Result<void> check_share_name(std::string_view name) {
-    const auto is_allowed = [](char c) { return ascii::is_alphanumeric_or("._@-", c); };
-    if (!name.empty() && name.size() <= share_name_chars_max &&
-        std::ranges::all_of(name, is_allowed))
-        return {};
-    return fail(fmt::format(
-        "'{}' is not a valid name for a link: use 1 to {} letters from a to z, digits and any of "
-        "._@-",
-        printable(name, 2 * share_name_chars_max), share_name_chars_max));
+Result<std::string> share_name_of(std::string_view typed, std::string_view in_ascii) {
+    const Result<void> as_typed = check_share_name(typed);
+    if (as_typed) return std::string(typed);
+    std::string name;
+    for (const char c : in_ascii) {
+        if (c == ' ' || c == '&' || c == '+') {
+            if (!name.empty() && !name.ends_with('-')) name += '-';
+        } else if (c != '\'') {
+            name += lower(c);
+        }
+    }
+    if (!check_share_name(name)) return tl::unexpected(as_typed.error());
+    return name;
 }
 
 Result<ShareLink> parse_share_link(std::string_view text) {

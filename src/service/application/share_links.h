@@ -34,7 +34,9 @@ struct NewShareLink {
 /// `secret` has share_secret_bytes random bytes.
 [[nodiscard]] NewShareLink make_share_link(std::string name, ByteView secret, std::int64_t expires);
 
-[[nodiscard]] Result<void> check_share_name(std::string_view name);
+/// Returns `typed` if every release can read it as a link's name. Otherwise the result has the
+/// words of `in_ascii`, which is its transliteration, in lower case and joined by hyphens.
+[[nodiscard]] Result<std::string> share_name_of(std::string_view typed, std::string_view in_ascii);
 /// Reads "NAME:HASH", or "NAME:HASH:SECONDS" for a link that expires.
 [[nodiscard]] Result<ShareLink> parse_share_link(std::string_view text);
 [[nodiscard]] std::string share_link_text(const ShareLink& link);

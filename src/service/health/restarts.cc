@@ -83,7 +83,9 @@ Result<std::string> instance_at(const std::vector<Application>& applications,
                                      ? fmt::format("{}:{}", host, port)
                                      : fmt::format("[{}]:{}", host, port);
         if (equal_but_for_case(target, full)) return instances[i];
-        if (target == port) found.insert(instances[i]);
+        const bool is_here = host.empty() || is_local(applications[i]);
+        if (target == port || (is_here && target == "localhost:" + port))
+            found.insert(instances[i]);
         targets.insert(full);
     }
     if (found.size() == 1) return *found.begin();

@@ -41,7 +41,7 @@ class Restarts {
     const std::string& name);
 
 /// Returns the entry of instance_names() for one target of the application. `target` is a port, or
-/// HOST:PORT.
+/// HOST:PORT. The host `localhost` stands for this machine.
 [[nodiscard]] Result<std::string> instance_at(const std::vector<Application>& applications,
                                               const std::string& name, std::string_view target);
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "service/application/metadata.h"
 #include "service/queries/message_fields.h"
@@ -27,8 +28,8 @@ namespace scrimp::service {
 class BalancerList {
   public:
     /// `self`: the name of this node if it is a balancer, else empty.
-    explicit BalancerList(const std::string& self) : is_one_(!self.empty()) {
-        if (is_one_) all_[self] = true;
+    explicit BalancerList(const std::string& self) : self_(self) {
+        if (is_one()) all_[self] = true;
     }
 
     /// Returns whether a balancer that answers calls has joined or recovered.
@@ -47,12 +48,20 @@ class BalancerList {
         const auto found = all_.find(name);
         return found != all_.end() && found->second;
     }
+    /// Returns the balancers that answer calls, beginning with this node.
+    [[nodiscard]] std::vector<std::string> answering() const {
+        std::vector<std::string> names;
+        for (const auto& [name, answers_calls] : all_) {
+            if (answers_calls) names.insert(name == self_ ? names.begin() : names.end(), name);
+        }
+        return names;
+    }
     /// Whether this node is a balancer.
-    [[nodiscard]] bool is_one() const { return is_one_; }
+    [[nodiscard]] bool is_one() const { return !self_.empty(); }
 
   private:
     std::map<std::string, bool> all_;
-    bool is_one_;
+    std::string self_;
 };
 
 }  // namespace scrimp::service

@@ -1,6 +1,7 @@
 #include "service/queries/bans.h"
 
 #include <algorithm>
+#include <iterator>
 #include <ranges>
 #include <tuple>
 
@@ -33,10 +34,6 @@ constexpr Duration ban_save_pause = std::chrono::seconds{1};
 /// The wall clock may jump, and a member may move to a banned address.
 constexpr std::int64_t ban_review_seconds = 60;
 
-bool networks_overlap(const Network& a, const Network& b) {
-    return a.contains(b.base) || b.contains(a.base);
-}
-
 /// Omits the prefix of a single address.
 std::string banned_text(const Network& network) {
     return network == network_of_one(network.base) ? network.base.ip_text() : network.text();
@@ -46,7 +43,7 @@ Result<void> check_unprotected(std::span<const Network> networks,
                                std::span<const ProtectedNetwork> protected_networks) {
     for (const Network& each : networks) {
         for (const auto& [network, role] : protected_networks) {
-            if (!networks_overlap(each, network)) continue;
+            if (!each.includes(network) && !network.includes(each)) continue;
             const std::string relation = network.prefix > each.prefix
                                              ? fmt::format("includes {},", banned_text(network))
                                              : "is";
@@ -57,21 +54,10 @@ Result<void> check_unprotected(std::span<const Network> networks,
     return {};
 }
 
-/// Halves the network until each part is either protected, or free of protected addresses.
-void add_unprotected(const Network& network, std::span<const ProtectedNetwork> protected_networks,
-                     std::vector<Network>& parts) {
-    bool overlaps = false;
-    for (const auto& [other, role] : protected_networks) {
-        if (!networks_overlap(network, other)) continue;
-        if (other.prefix <= network.prefix) return;
-        overlaps = true;
-    }
-    if (!overlaps) return parts.push_back(network);
-    const auto bit = static_cast<std::size_t>(network.prefix) + (network.base.is_ipv4() ? 96U : 0U);
-    Endpoint upper = network.base;
-    upper.ip.at(bit / 8) |= static_cast<std::uint8_t>(0x80U >> (bit % 8));
-    for (const Endpoint& base : {network.base, upper})
-        add_unprotected(network_of(base, network.prefix + 1), protected_networks, parts);
+/// Returns "203.0.113.7 is" or "3 networks are".
+std::string ban_subject(std::span<const Network> networks) {
+    return networks.size() == 1 ? banned_text(networks.front()) + " is"
+                                : counted(networks.size(), "network") + " are";
 }
 
 }  // namespace
@@ -109,20 +95,14 @@ void visit_fields(StructFields& json, BanResponse& response) {
     json.required("detail", response.detail, any_text);
 }
 
-Result<Network> parse_banned_network(const std::string& typed) {
-    return canonical::network(typed).and_then(read_text).and_then([&](const std::string& text) {
-        if (text.find('/') != std::string::npos) return parse_network(text);
-        return Result<Network>(fail("'" + printable(typed, 80) +
-                                    "' is not an IP address, or a network such as 203.0.113.0/24"));
-    });
-}
-
 std::vector<Network> banned_networks(std::span<const Ban> in_force,
                                      std::span<const ProtectedNetwork> protected_networks) {
-    std::vector<Network> networks;
-    for (const Ban& each : in_force) add_unprotected(each.network, protected_networks, networks);
-    sort_and_deduplicate(networks);
-    return networks;
+    std::vector<Network> banned;
+    std::ranges::transform(in_force, std::back_inserter(banned), &Ban::network);
+    std::vector<Network> excluded;
+    std::ranges::transform(protected_networks, std::back_inserter(excluded),
+                           &ProtectedNetwork::network);
+    return networks_without(banned, excluded);
 }
 
 std::string bans_text(std::span<const Ban> bans) {
@@ -134,12 +114,9 @@ std::string bans_text(std::span<const Ban> bans) {
 
 Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
                                     std::span<const ProtectedNetwork> protected_networks) {
-    std::vector<Network> networks;
-    for (const std::string& typed : request.networks) {
-        const Result<Network> network = parse_banned_network(typed);
-        if (!network) return tl::unexpected(network.error());
-        networks.push_back(*network);
-    }
+    const Result<std::vector<Network>> typed = canonical::networks(request.networks);
+    if (!typed) return tl::unexpected(typed.error());
+    std::vector<Network> networks = *typed;
     sort_and_deduplicate(networks);
     const Result<void> allowed =
         request.lifts ? check_lifted(now, networks)
@@ -148,22 +125,30 @@ Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
                         });
     if (!allowed) return tl::unexpected(allowed.error());
     const std::int64_t expires = request.seconds == 0 ? 0 : now + request.seconds;
+    std::string sentence =
+        ban_subject(networks) + " banned" + (expires == 0 ? "" : " until " + rfc3339(expires));
+    if (request.lifts) {
+        const std::vector<Network> lifted = bans_within(now, networks);
+        sentence = lifted.empty() ? ban_subject(networks) + " not banned, so no ban has ended"
+                                  : ban_subject(lifted) + " not banned any more";
+        networks.insert(networks.end(), lifted.begin(), lifted.end());
+        sort_and_deduplicate(networks);
+    }
     for (const Network& each : networks) {
         const auto known = entries_.find(each);
         Ban ban{each, request.lifts, expires, request.at};
         if (known != entries_.end()) {
             // A peer's record of this command may have arrived before the command itself.
             const Ban& before = known->second.ban;
-            if (before.version == ban.version && before.is_lifted == ban.is_lifted) continue;
+            const bool is_same = before.version == ban.version ||
+                                 (before.version > ban.version && before.expires == ban.expires);
+            if (is_same && before.is_lifted == ban.is_lifted) continue;
             ban.version = std::max(ban.version, before.version + 1);
         }
         store(ban);
     }
     prune(now);
-    const std::string subject = networks.size() == 1 ? banned_text(networks.front()) + " is"
-                                                     : counted(networks.size(), "network") + " are";
-    if (request.lifts) return subject + " not banned any more";
-    return subject + " banned" + (expires == 0 ? "" : " until " + rfc3339(expires));
+    return sentence;
 }
 
 void BanList::merge(std::int64_t now, std::span<const Ban> bans) {
@@ -190,6 +175,22 @@ std::vector<Ban> BanList::in_force(std::int64_t now) const {
         if (each.ban.applies(now)) bans.push_back(each.ban);
     }
     return bans;
+}
+
+std::vector<Network> BanList::bans_within(std::int64_t now,
+                                          std::span<const Network> networks) const {
+    std::vector<Network> found;
+    for (const Network& network : networks) {
+        for (auto each = entries_.lower_bound(network); each != entries_.end(); ++each) {
+            const auto& [banned, entry] = *each;
+            // IPv4 addresses sort among those of an IPv6 network such as ::/0.
+            if (banned.base.is_ipv4() && !network.base.is_ipv4()) continue;
+            if (!network.includes(banned)) break;
+            if (entry.ban.applies(now)) found.push_back(banned);
+        }
+    }
+    sort_and_deduplicate(found);
+    return found;
 }
 
 /// `unban` must not report success while a wider ban still keeps the address out.

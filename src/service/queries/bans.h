@@ -26,8 +26,6 @@ inline constexpr std::size_t ban_records_max = 2 * bans_max;
 /// So many networks fit into one HTTP request, which is applied completely or not at all.
 inline constexpr std::size_t bans_per_command_max = 1000;
 inline constexpr Duration ban_duration_max = std::chrono::days{3650};
-/// The first balancer_level that has bans.
-inline constexpr std::uint64_t bans_level = 10;
 
 struct Ban {
     Network network{};
@@ -68,13 +66,6 @@ struct BanResponse {
 };
 void visit_fields(StructFields& json, BanResponse& response);
 
-/// Reads an IP address or a network, as people type it.
-[[nodiscard]] Result<Network> parse_banned_network(const std::string& typed);
-
-[[nodiscard]] inline Network network_of_one(const Endpoint& address) {
-    return network_of(address, address.is_ipv4() ? 32 : 128);
-}
-
 /// A network that no ban may overlap.
 struct ProtectedNetwork {
     Network network;
@@ -91,7 +82,8 @@ struct ProtectedNetwork {
 /// All times are Unix seconds.
 class BanList {
   public:
-    /// Applies the whole request, or nothing if it fails. Returns a sentence for the user.
+    /// Applies the whole request, or nothing if it fails. Returns a sentence for the user. Lifting
+    /// a network also lifts the bans within it.
     [[nodiscard]] Result<std::string> change(std::int64_t now, const BanRequest& request,
                                              std::span<const ProtectedNetwork> protected_networks);
     /// Takes stored records, or those of a peer.
@@ -109,6 +101,8 @@ class BanList {
         std::uint64_t revision;
     };
 
+    [[nodiscard]] std::vector<Network> bans_within(std::int64_t now,
+                                                   std::span<const Network> networks) const;
     [[nodiscard]] Result<void> check_lifted(std::int64_t now,
                                             std::span<const Network> networks) const;
     [[nodiscard]] Result<void> check_room(std::int64_t now,

@@ -27,6 +27,23 @@ TEST(BanList, ends_a_ban_at_its_time) {
     EXPECT_EQ(list.in_force(first_ban_at + 60).size(), 0U);
 }
 
+TEST(BanList, lifts_all_bans_within_a_network) {
+    BanList list;
+    const auto lift = [&list](const char* network) {
+        return run_ban(list, first_ban_at + 1, {.networks = {network}, .lifts = true}).value();
+    };
+    ASSERT_TRUE(run_ban(list, first_ban_at,
+                        {.networks = {"198.51.100.0,198.51.100.7", "198.51.100.128/25",
+                                      "198.51.101.0", "::2", "2001:db8::7"}}));
+    BanList peer = list;
+    EXPECT_EQ(lift("198.51.100.0/24"), "3 networks are not banned any more");
+    EXPECT_EQ(lift("198.51.100.7"), "198.51.100.7 is not banned, so no ban has ended");
+    EXPECT_EQ(lift("::/0"), "2 networks are not banned any more");
+    peer.merge(first_ban_at + 1, list.changed_after(0));
+    EXPECT_EQ(peer.in_force(first_ban_at + 1).size(), 1U);
+    EXPECT_EQ(lift("0.0.0.0/0"), "198.51.101.0 is not banned any more");
+}
+
 TEST(BanList, changes_nothing_if_one_address_is_refused) {
     BanList list;
     for (const char* refused :

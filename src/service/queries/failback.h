@@ -14,8 +14,6 @@
 namespace scrimp::service {
 
 inline constexpr const char* failback_topic = "failback";
-/// Balancers of a lower level do not respond to this call, but follow the other balancers.
-inline constexpr std::uint64_t failback_level = 9;
 
 struct FailbackRequest {
     std::string site{};  ///< As is_called() takes it.

@@ -20,7 +20,8 @@ void visit_fields(StructFields& json, PurgeResponse& response) {
     json.required("caches", response.caches);
     json.required("delivery", response.delivery);
     json.unless_empty("sites", response.sites);
-    json.unless_empty("finds_addresses", response.finds_addresses);
+    bool finds_addresses = true;  // Version 0.6.0 requires this member.
+    json.optional("finds_addresses", finds_addresses);
     json.unless_empty("forbidden", response.is_forbidden);
 }
 
@@ -71,7 +72,6 @@ Result<std::string> purge_outcome(const std::string& site, const PurgeResponses&
     }
     std::size_t caches = 0;
     std::set<std::string> sites;
-    std::string older;  // A balancer that may not have understood the address.
     for (const auto& [balancer, response] : responses) {
         if (!response) {
             return fail(fmt::format(
@@ -93,15 +93,6 @@ Result<std::string> purge_outcome(const std::string& site, const PurgeResponses&
         }
         caches += response->caches;
         sites.insert(response->sites.begin(), response->sites.end());
-        if (!response->finds_addresses && response->caches == 0) older = printable(balancer);
-    }
-    if (!older.empty() && (caches == 0 || !sites.empty())) {
-        return fail(fmt::format(
-            "{} has not emptied a cache. It runs an older version, which needs the exact name of a "
-            "site instead of a page's address. {}",
-            older,
-            sites.empty() ? "`scrimplb routes` shows the sites and their options."
-                          : fmt::format("Run `scrimplb purge '{}'`.", *sites.begin())));
     }
     if (caches > 0 && sites.empty()) return fmt::format("The cache of {} is empty.", name);
     if (caches > 0)

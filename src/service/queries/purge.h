@@ -17,8 +17,6 @@
 namespace scrimp::service {
 
 inline constexpr const char* purge_topic = "purge";
-/// Balancers of a lower level have no cache, and do not respond to this call.
-inline constexpr std::uint64_t cache_level = 8;
 
 struct PurgeRequest {
     std::string site{};  ///< As is_called() takes it, or an address for sites_at_address().
@@ -29,7 +27,6 @@ struct PurgeResponse {
     std::size_t caches = 0;  ///< The number of routes that had a cache.
     Delivery delivery{};
     std::set<std::string> sites{};  ///< The result of sites_at_address().
-    bool finds_addresses = false;   ///< False in version 0.5.0, which needs a site's exact name.
     bool is_forbidden = false;      ///< The site has a cache, but the caller may not announce it.
 };
 void visit_fields(StructFields& json, PurgeResponse& response);

@@ -43,12 +43,11 @@ TEST(Purge, says_that_no_balancer_caches_a_site_only_if_that_is_known) {
                (outcome ? *outcome : outcome.error().message).find(words) != std::string::npos;
     };
     const PurgeResponse found =
-        read_struct<PurgeResponse>(struct_json(PurgeResponse{1, {}, {"a.x"}, true})).value();
+        read_struct<PurgeResponse>(struct_json(PurgeResponse{1, {}, {"a.x"}})).value();
     EXPECT_TRUE(has({{"lb", found}}, true, "the whole site a.x is empty"));
-    EXPECT_TRUE(has({{"lb", PurgeResponse{0, {}, {"a.x"}, true}}}, false, "caches a.x."));
-    EXPECT_TRUE(has({{"lb", found}, {"old", PurgeResponse()}}, false, "scrimplb purge 'a.x'"));
-    EXPECT_TRUE(has({{"old", PurgeResponse()}}, false, "older version"));
-    EXPECT_TRUE(has({{"lb", PurgeResponse{0, {}, {}, true, true}}}, false, "does not allow"));
+    EXPECT_TRUE(has({{"lb", PurgeResponse{0, {}, {"a.x"}}}}, false, "caches a.x."));
+    EXPECT_EQ(struct_json(found)["finds_addresses"], true) << "version 0.6.0 needs this member";
+    EXPECT_TRUE(has({{"lb", PurgeResponse{0, {}, {}, true}}}, false, "does not allow"));
     EXPECT_TRUE(has({}, false, "not connected"));
 }
 
