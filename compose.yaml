@@ -1,7 +1,7 @@
 # A balancer on ports 80 and 443. See docs/docker.md.
 services:
   scrimplb:
-    image: scrimplb:0.6.0-full
+    image: scrimplb:0.7.0-full
     build: {context: ., args: {UPDATED: "${UPDATED:-}"}}
     command: balancer
     environment: ["ENGINE_SOCKET=${ENGINE_SOCKET:-/var/run/docker.sock}"]

@@ -2,7 +2,7 @@
 # Its commands: docker compose -f backend.yaml exec node scrimplb apps
 services:
   node:
-    image: scrimplb:0.6.0
+    image: scrimplb:0.7.0
     command: setup backend --run
     environment:
       - SCRIMPLB_INVITATION
@@ -15,7 +15,7 @@ services:
     restart: always
 
   containers:
-    image: scrimplb:0.6.0
+    image: scrimplb:0.7.0
     entrypoint: /usr/lib/scrimplb/scrimplb-containers
     command: --socket /run/engine.sock
     environment:

@@ -1,7 +1,7 @@
 # A backend, which also works behind NAT. See docs/docker.md.
 services:
   scrimplb:
-    image: scrimplb:0.6.0-full
+    image: scrimplb:0.7.0-full
     build: {context: ../.., args: {UPDATED: "${UPDATED:-}"}}
     command: backend
     environment: [SCRIMPLB_INVITATION, "ENGINE_SOCKET=${ENGINE_SOCKET:-/var/run/docker.sock}"]

@@ -37,7 +37,7 @@ const ProblemKind& kind_with_code(std::string_view code) {
 
 Problem outdated_node_problem(const std::string& node) {
     const std::string name = printable(node);
-    return {&node_outdated, name, name + " runs a version of Scrimp LB before 0.5.0.",
+    return {&node_outdated, name, name + " runs a version of Scrimp LB before 0.6.0.",
             "Upgrade Scrimp LB on " + name + "."};
 }
 

@@ -193,7 +193,7 @@ class Docker(ComposeCase):
         self.wait_for_sites(vps, "shop", "blog")
 
     def publish(self, builder):
-        self.type(builder, f"docker tag scrimplb:0.6.0-full {PUBLISHED}",
+        self.type(builder, f"docker tag scrimplb:0.7.0-full {PUBLISHED}",
                   f"docker push {PUBLISHED}", f"docker rmi {PUBLISHED}")
 
     def check_release(self, vps, home):

@@ -3,7 +3,11 @@
 import unittest
 
 from harness.booted import BootedCase
+from harness.fleet import ENGINE, OFFICE, PATIENCE, VISITOR
+from harness.process import run
+from harness.released import build_released_packages
 from harness.unattended.world import HOME, start_application
+from harness.wait import wait_until
 
 # This step of the maintainer script then takes longer than the unit's RestartSec.
 SLOW_HELPER = '#!/bin/sh\nsleep 5\nexec /usr/bin/deb-systemd-invoke.real "$@"\n'
@@ -31,6 +35,29 @@ class Upgrade(BootedCase):
         self.assert_served(machine)
         machine.run("sed -i 's|^#|//|' /etc/scrimplb/applications.d/*.json; dpkg --configure -a")
         self.assertNotEqual(machine.show("scrimplb", "MainPID"), pid)
+        self.assert_served(machine)
+
+    def test_a_guard_between_comments_applies_after_an_upgrade_from_the_latest_release(self):
+        old = self.folder / "released"
+        build_released_packages(old)
+        machine = self.boot_balancer(old)
+        start_application(machine, HOME)
+        machine.file("/etc/scrimplb/applications.d/office.json").write_text(f"""{{
+            "domains": ["office.example.com"], "listen-port": 80,
+            /** Only the office **/
+            "allow": ["{OFFICE}"],
+            /* The application */
+            "application-port": {HOME.port}}}""")
+        machine.run(f"scrimplb serve http://{HOME.domain} {HOME.port}")
+
+        def statuses():
+            return [run("curl", "-so/dev/null", "-w%{http_code}", "--interface", source,
+                        "--connect-to", f"::{machine.address}", "http://office.example.com/")
+                    for source in (OFFICE, VISITOR)]
+
+        machine.install(self.packages, "scrimplb", f"scrimplb-{ENGINE}")
+        wait_until(lambda: statuses() == ["200", "403"], PATIENCE, "only the office is allowed")
+        self.assertEqual(machine.show("scrimplb", "LimitNOFILESoft"), "16384")
         self.assert_served(machine)
 
     def upgrade(self, machine):

@@ -6,21 +6,17 @@ import os
 import pathlib
 import re
 import shlex
-import socket
 import subprocess
 import unittest
 
 from harness import login
 from harness.case import WEB
 from harness.fleet import DEGRADED, FAILED, OFFICE, PATIENCE, VISITOR, WELL
-from harness.node import SCRIMPLB
 from harness.pages import command_of
 from harness.php import PhpFpm
 from harness.proxy import read
-from harness.released import LATEST_RELEASE, released_program
 from harness.wait import wait_until
 from one_machine_test import OTHER, USAGE, OneMachine
-from shared_options_test import SharedCase
 
 SCRIPT = """<?php // SOURCE
 if (isset($_GET['status'])) http_response_code((int) $_GET['status']);
@@ -386,26 +382,6 @@ class OtherProxies(PhpCase):
         port = self.run_application(self.lb).port
         self.assertRegex(self.change("serve", f"tls://{WEB}:8883", str(port), status=FAILED),
                          "tls: .*use nginx|caddy 2.6 can proxy only HTTP")
-
-
-class OlderBalancer(SharedCase):
-    def test_it_opens_no_port_without_tls_and_catches_up_after_its_upgrade(self):
-        def listens(port):
-            with socket.socket() as client:
-                return client.connect_ex((old.address, port)) == 0
-
-        old = self.start_balancer("lb2")
-        backend = self.backend("b1", config=self.own_folder("b1"))
-        self.wait_together()
-        old.stop()
-        backend.must("force-leave", "lb2")
-        for url in (f"tls://{WEB}:8883", f"tcp://{WEB}:1883"):
-            self.scrimplb(backend, "serve", url, "8080", "--drop-guards")
-        self.restart(old, released_program(LATEST_RELEASE))
-        wait_until(lambda: listens(1883), 60, "the older balancer serves the other site")
-        self.assertFalse(listens(8883))
-        self.restart(old, SCRIMPLB)
-        wait_until(lambda: listens(8883), 60, "the upgraded balancer serves the site")
 
 
 if __name__ == "__main__":

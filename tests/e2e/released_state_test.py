@@ -5,10 +5,12 @@ import unittest
 
 from harness.node import SCRIMPLB
 from harness.released import LATEST_RELEASE
-from harness.state_sample import HOME, PATIENCE, VISITORS, read_expected, sample_cluster, site
+from harness.state_sample import (BANNED, HOME, PATIENCE, VISITORS, read_expected, sample_cluster,
+                                  site)
 from harness.wait import wait_until
 
-RELEASES = ("827065c", "7621034", "e4facd10", "7391f01e", "e421096a", "763afd76", LATEST_RELEASE)
+RELEASES = ("827065c", "7621034", "e4facd10", "7391f01e", "e421096a", "763afd76", "a00b5273",
+            LATEST_RELEASE)
 
 
 @unittest.skipUnless(os.geteuid() == 0, "needs root, or sudo without a password")
@@ -31,6 +33,9 @@ class ReleasedState(unittest.TestCase):
         cluster.type("lb", "config", "unpin")
         wait_until(lambda: cluster.access() == expected["access"], PATIENCE,
                    f"the sites allow {expected['access']}")
+        if key := expected.get("link"):
+            self.assertEqual([cluster.status_with_link(each) for each in (key, "")], [200, 403])
+            self.assertIn(BANNED, cluster.type("lb", "config", "render"))
         if remembers_guards:
             # This backend announces the site of the offline backend without its guard.
             cluster.start_backend("stranger", site("vault"), site("stranger"))

@@ -464,16 +464,5 @@ class StoredChanges(SharedCase):
             self.assertIn(lb.get(path="/admin", headers=login("third")).status, (403, 503))
 
 
-class OlderBalancer(SharedCase):
-    def test_commands_name_a_balancer_that_ignores_an_option(self):
-        self.restart(self.lb, released_program(LATEST_RELEASE))
-        host = self.join("b1")
-        warning = f"runs an earlier version and ignores options of '{WEB}' (auth-check)"
-        self.assertIn(warning, self.scrimplb(host, "set", WEB, "auth-check", "off"))
-        self.assertEqual(self.lb.get(headers=login("old")).status, 200)
-        self.restart(self.lb, SCRIMPLB)
-        self.assertNotIn("ignores", self.scrimplb(host, "set", WEB, "auth-check", "/private"))
-
-
 if __name__ == "__main__":
     unittest.main()

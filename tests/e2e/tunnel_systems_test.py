@@ -155,23 +155,6 @@ class Long(TunnelCase):
         self.type(vps, f"scrimplb setup balancer --tunnel-endpoint {MOVED}")
         self.assertNotIn(NAME, vps.file("/etc/scrimplb/scrimp.json").read_text())
 
-    def test_a_home_whose_stored_peers_lack_the_name_learns_it(self) -> None:
-        """Version 0.2.0 did not store the name."""
-        vps = self.set_up_named_balancer()
-        home = self.add_home(1)
-        set_dns(VPS, home)
-        self.type(home, f"scrimplb setup backend {self.invite(vps)}")
-        self.run_application(home, "the photos", "127.0.0.1", 2283, "photos")
-        self.type(home, f"scrimplb serve {PHOTOS} 2283")
-        home.systemctl("stop", "scrimplb")
-        self.type(home, f"""sed -i 's/"hostname":"{NAME}",//g' {STATE}; ! grep {NAME} {STATE}""")
-        home.systemctl("start", "scrimplb")
-        self.wait_for(NAME, home.file(STATE).read_text)
-        self.assertFalse(home.file(f"{STATE}.damaged").exists())
-        set_dns(MOVED, home)
-        self.type(vps, f"ip address del {VPS}/24 dev eth0; ip address add {MOVED}/24 dev eth0")
-        self.wait_for("the photos", partial(self.visit, MOVED, PHOTOS))
-
     def test_a_restart_of_either_helper_returns_no_503(self) -> None:
         vps = self.set_up_balancer(VPS, flags="--tunnel")
         home = self.add_served_home(vps)

@@ -16,7 +16,7 @@ from harness.wait import wait_until
 class Member(gossip.Peer):
     """Responds to a balancer's survey with `version`."""
 
-    version = "0.4.0"
+    version = "0.5.0"
 
     def __init__(self, address, balancer):
         self.balancer = (balancer.address, balancer.port)
@@ -48,11 +48,11 @@ class Versions(ClusterCase):
     def test_a_balancer_asks_for_the_upgrade_of_an_old_backend(self):
         member = self.join({"type": "backend"})
         self.wait_requests(self.cluster.balancer, ["Upgrade Scrimp LB on old."])
-        member.version = "0.5.0"
+        member.version = "0.6.0"
         self.wait_requests(self.cluster.balancer, [])
 
     def test_every_node_asks_for_the_upgrade_of_an_old_balancer(self):
-        member = self.join({"type": "load-balancer", "scrimplb": 7})
+        member = self.join({"type": "load-balancer", "scrimplb": 8})
         backend = self.cluster.add_backend("b1").start()
         self.cluster.wait_routed(backend)
         for node in (self.cluster.balancer, backend.node):

@@ -10,19 +10,15 @@ import unittest
 
 from harness.node import SCRIMPLB
 from harness.packages import build_packages
-from harness.process import ROOT, run
-from harness.released import LATEST_RELEASE, PROGRAMS, released_program
+from harness.process import ROOT
+from harness.released import build_released_packages
 
 
 @unittest.skipUnless(os.geteuid() == 0, "needs root, or sudo without a password")
 class Week(unittest.TestCase):
     def test_the_owners_blog_answers_throughout(self) -> None:
         packages = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        programs = (*PROGRAMS, "scrimplb-containers", "scrimplb-tunnel")
-        old = pathlib.Path(released_program(LATEST_RELEASE, programs)).parent
-        # The script takes its version from git, and the release's tree may be outside the clone.
-        git = {"GIT_DIR": f"{ROOT}/.git", "GIT_INDEX_FILE": str(packages / "empty-index")}
-        run(old.parents[1] / "packaging/build", old, packages / "old", env={**os.environ, **git})
+        build_released_packages(packages / "old")
         build_packages(os.path.dirname(SCRIMPLB), packages / "new")
         release = platform.freedesktop_os_release()["VERSION_ID"]
         week = subprocess.run([f"{ROOT}/scripts/fresh.sh", release, "--week", str(packages)],

@@ -153,28 +153,18 @@ void DeploymentDriver::ask(std::int64_t ticket, const Run& run, const service::A
         if (service::instance_name(each) == run.application)
             instance = service::instance_name(backend_.located(each));
     }
-    // Version 0.5 counts connections only for a deployment. A drain therefore asks like one that
-    // waits, unless that would replace the ticket of a real one.
-    const auto deploys_it = [&run](const auto& other) {
-        return other.second.goal == Goal::Deploy &&
-               application_of(other.second.application) == application_of(run.application);
-    };
-    const bool asks_as_waiting = run.goal == Goal::Drain && std::ranges::none_of(runs_, deploys_it);
-    const service::TurnWish usual = asks_as_waiting ? service::TurnWish::Wait : ask.wish;
     for (const auto& [balancer, can_report] : balancers_.all()) {
-        const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : usual;
+        const auto wish = round->answers.size() < ask.taken ? service::TurnWish::Take : ask.wish;
         round->answers.push_back({balancer, can_report});
         if (balancer != calls_.self()) round->answers.back().out_of_reach = backend_.local_names();
         const service::RotationRequest request{application_of(run.application), wish, ticket,
                                                instance};
         if (can_report) requests[balancer] = struct_json(request);
     }
-    const auto take = [round, usual](const std::string& balancer, const Json* body) {
+    const auto take = [round](const std::string& balancer, const Json* body) {
         for (auto& answer : round->answers) {
             if (answer.balancer != balancer) continue;
             answer.report = read_answer<service::RotationReport>(body);
-            if (answer.report && usual != service::TurnWish::None)
-                answer.report->has_counts |= answer.report->applications.size() <= 1;
         }
     };
     calls_.call_all(

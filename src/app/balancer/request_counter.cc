@@ -28,7 +28,6 @@ void RequestCounter::count(Instant now, std::int64_t ticket, service::RotationRe
     std::erase_if(watched_, [now](const auto& each) {
         return each.second.asked_at + service::turn_lease <= now;
     });
-    report.has_counts = true;
     std::size_t targets = 0;
     for (const service::ApplicationReport& each : report.applications)
         targets += each.targets.size();

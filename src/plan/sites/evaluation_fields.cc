@@ -90,8 +90,6 @@ void visit_fields(StructFields& json, Evaluation& evaluation) {
     json.unless_empty("predicted", evaluation.has_prediction);
     json.unless_empty("overruled", evaluation.overruled, evaluated_list);
     json.unless_empty("closed", evaluation.closed, evaluated_list);
-    bool applies_changes = true;  // Without it, version 0.5.0 warns about an old balancer.
-    json.unless_empty("applies_changes", applies_changes);
     json.unless_empty("ended", evaluation.ended, evaluated_list);
     json.unless_empty("caches_off", evaluation.caches.turned_off, evaluated_list);
     json.unless_empty("caches_emptied", evaluation.caches.emptied, evaluated_list);

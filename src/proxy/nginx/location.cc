@@ -663,8 +663,6 @@ void write_redirect_to_tls(Text& text, const RenderOptions& options, std::string
                            std::uint16_t port, bool is_default_server) {
     text.open(fmt::format("location {}", location));
     if (is_default_server) {
-        // During an upgrade, the cache of 0.5.0 asks here for its origin. It then goes on directly.
-        write_line_if(text, R"($host ~ "^_[0-9]{13,}[.]")", "return 444;");
         // Without a Host, a request goes to this server, and $host is the server's first name.
         write_line_if(text, "$host ~ \"^_[0-9]*$\"", "return 400;");
     }

@@ -120,8 +120,8 @@ inline constexpr std::size_t permit_bytes_max = 400;
 /// The value of "scrimplb" in a balancer's announcement. Each option's row has the first level that
 /// supports it. The Go program has level 0.
 inline constexpr std::uint64_t balancer_level = 10;
-/// The level of version 0.5.0. Balancers between this level and 0 must be upgraded.
-inline constexpr std::uint64_t balancer_level_min = 8;
+/// The level of version 0.6.0. Balancers between this level and 0 must be upgraded.
+inline constexpr std::uint64_t balancer_level_min = 10;
 
 /// What a node announces beside its role and its applications.
 struct AnnouncementExtras {

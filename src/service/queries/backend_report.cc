@@ -29,8 +29,8 @@ static void visit_fields(StructFields& json, BackendReport::Fault& fault) {
 
 static void visit_fields(StructFields& json, BackendReport::LeftOut& left_out) {
     json.required("application", left_out.application);
-    std::string reason = left_out.problem.text();  // Version 0.5.0 requires this member.
-    json.required("reason", reason, reported_sentence);
+    std::string reason = left_out.problem.text();  // Version 0.6.0 requires this member.
+    json.optional("reason", reason, reported_sentence);
     json.required("problem", left_out.problem);
 }
 

@@ -47,9 +47,9 @@ void visit_fields(StructFields& json, Delivery& delivery) {
     if (!json.named("state", delivery.state, Delivery::State::Pending)) {
         delivery.state = Delivery::State::Stuck;
     }
-    // Version 0.5.0 requires this member, even beside the problem.
+    // Version 0.6.0 requires this member, even beside the problem.
     std::string reason = delivery.is_served() ? delivery.note : delivery.problem.text();
-    json.required("reason", reason, {FieldLimits::Text::Escaped, delivery_reason_chars_max});
+    json.optional("reason", reason, {FieldLimits::Text::Escaped, delivery_reason_chars_max});
     json.unless_empty("problem", delivery.problem);
     json.check(delivery.is_served() || delivery.problem);
     if (delivery.is_served()) delivery.note = std::move(reason);

@@ -301,7 +301,7 @@ std::string Deployment::missing_count(const Round& round) {
     for (const Answer& answer : round.answers) {
         counted_by_.insert(answer.balancer);
         gone.erase(answer.balancer);
-        if (!answer.can_report || (answer.report && !answer.report->has_counts)) {
+        if (!answer.can_report) {
             cause = answer.balancer + " runs an earlier version";
         } else if (!answer.report) {
             cause = silence_of(answer);

@@ -63,7 +63,6 @@ class Fleet : public testing::Test {
     std::size_t connections = 0;
     std::size_t undecided = 0;
     std::size_t long_lived = 0;
-    bool has_counts = true;
     std::string count_error;
     bool second_has_left = false;
     Delivery delivery;
@@ -89,8 +88,8 @@ class Fleet : public testing::Test {
                                                !shop.is_last() || shop.others == 0);
             round.answers.push_back({"lb" + std::to_string(i)});
             if (i == 1 && second_is_silent) continue;
-            round.answers.back().report = read_struct<RotationReport>(
-                struct_json(RotationReport{{shop}, turn, has_counts, count_error}));
+            round.answers.back().report =
+                read_struct<RotationReport>(struct_json(RotationReport{{shop}, turn, count_error}));
         }
         machines[at].deployment.handle_round(now, round);
     }
@@ -209,7 +208,6 @@ TEST_F(Fleet, a_drain_is_not_safe_without_the_count_of_every_balancer) {
     };
     const std::string unknown = "running requests cannot be counted ";
     EXPECT_EQ(awaited([&] { count_error = "no netlink"; }), unknown + "(on lb1, no netlink)");
-    EXPECT_EQ(awaited([&] { has_counts = false; }), unknown + "(lb1 runs an earlier version)");
     EXPECT_EQ(awaited([&] { second_is_silent = true; }), unknown + "(lb1 does not answer)");
     EXPECT_EQ(awaited([&] { second_has_left = true; }), unknown + "(lb1 is offline)");
 }

@@ -161,7 +161,8 @@ void visit_fields(StructFields& json, RotationReport& report) {
     json.required("holder", report.turn.holder);
     json.required("stopped-by", report.turn.stopped_by);
     json.unless_empty("applications", report.applications);
-    json.unless_empty("has-counts", report.has_counts);
+    bool has_counts = true;  // Version 0.6.0 requires this member.
+    json.optional("has-counts", has_counts);
     json.unless_empty("count-error", report.count_error, {FieldLimits::Text::Escaped});
 }
 

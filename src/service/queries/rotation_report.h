@@ -83,8 +83,6 @@ struct Turn {
 struct RotationReport {
     std::vector<ApplicationReport> applications{};
     Turn turn{};
-    /// Version 0.5 never sets this, and counts connections only for a TurnWish and one application.
-    bool has_counts = false;
     std::string count_error{};  ///< Why the counts are incomplete.
 };
 

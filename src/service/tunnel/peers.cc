@@ -41,11 +41,7 @@ TunnelPeers::Merged TunnelPeers::merge(const TunnelPeer& peer) {
     TunnelPeer& known = found->second;
     if (known.key != peer.key) return Merged::Refused;
     if (known.is_revoked) return peer.is_revoked ? Merged::Unchanged : Merged::Refused;
-    // The known copy may have passed through an older version, which drops the DNS name.
-    const bool adds_hostname =
-        peer.version == known.version && known.hostname.empty() && !peer.hostname.empty();
-    if (!peer.is_revoked && peer.version <= known.version && !adds_hostname)
-        return Merged::Unchanged;
+    if (!peer.is_revoked && peer.version <= known.version) return Merged::Unchanged;
     known = peer;
     return Merged::Changed;
 }

@@ -28,7 +28,7 @@ struct TunnelPeer {
     std::optional<Endpoint> gossip{};
     bool is_revoked = false;
     std::int64_t version = 0;  ///< Unix seconds, by the clock of the machine that made it.
-    /// The DNS name of `endpoint`, if it has one. Versions up to 0.2 drop it from the record.
+    /// The DNS name of `endpoint`, if it has one.
     std::string hostname{};
 
     [[nodiscard]] bool is_balancer() const { return endpoint.has_value(); }

@@ -38,11 +38,10 @@ void count_up(std::span<std::byte> out) {
     std::ranges::fill(out, std::byte{++count});
 }
 
-TEST(TunnelHostnames, survive_a_copy_of_the_record_from_an_older_version) {
+TEST(TunnelHostnames, are_part_of_the_record) {
     TunnelPeer named = balancer_peer(1);
     named.hostname = "vps.example.com";
-    TunnelPeers peers(usual_network(), key_number(0), {balancer_peer(1)});
-    EXPECT_EQ(peers.merge(named), Merged::Changed);
+    TunnelPeers peers(usual_network(), key_number(0), {named});
     EXPECT_EQ(peers.merge(balancer_peer(1)), Merged::Unchanged);
     EXPECT_EQ(read_struct<TunnelPeer>(struct_json(peers.others().at(0))), named);
 }

@@ -24,7 +24,7 @@ from .node import SCRIMPLB
 from .process import ROOT, Process, run, try_run
 from .wait import NotInTime, wait_until
 
-IMAGE = "scrimplb:0.6.0-full"
+IMAGE = "scrimplb:0.7.0-full"
 INTERNET = "203.0.113.2"
 VPS = "203.0.113.5"
 AUTHORITY = "acme-v02.api.letsencrypt.org"

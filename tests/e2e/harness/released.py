@@ -8,7 +8,7 @@ import sys
 
 from .process import ROOT, run
 
-LATEST_RELEASE = "a00b5273"
+LATEST_RELEASE = "2a9a426e"
 """CI builds this release on every new machine, so it is compiled with the preset `quick`."""
 PROGRAMS = ("scrimplb", "scrimplb-fetch", "scrimplb-activate")
 BUILD_SECONDS = 3600
@@ -47,6 +47,16 @@ def build_once(commit, programs, tree):
     for marker in markers:
         marker.touch()
     return folder
+
+
+def build_released_packages(folder):
+    """Builds the packages of the latest release into `folder`, with that release's own script."""
+    programs = (*PROGRAMS, "scrimplb-containers", "scrimplb-tunnel")
+    built = pathlib.Path(released_program(LATEST_RELEASE, programs)).parent
+    # The script takes its version from git, and the release's tree may be outside the clone.
+    git = {"GIT_DIR": f"{ROOT}/.git", "GIT_INDEX_FILE": f"{folder}.empty-index"}
+    run(built.parents[1] / "packaging/build", built, folder, env={**os.environ, **git},
+        seconds=BUILD_SECONDS)
 
 
 def install(program, folder):

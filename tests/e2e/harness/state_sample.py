@@ -33,6 +33,7 @@ ADDRESSES = {"lb": "127.0.1.1", "shop": "127.0.1.2", "vault": "127.0.1.3", "late
              "stranger": "127.0.1.5"}
 HTTP_PORT, HTTPS_PORT, APPLICATION_PORT = 8080, 8443, 3000
 OFFICE = "127.0.9.0/24"
+BANNED = "203.0.113.7"
 VISITORS = {"office": ("127.0.9.1", {}), "user": ("127.0.0.1", PASSWORD),
             "anybody": ("127.0.0.1", {})}
 SITES = ("shop", "blog", "paused", "vault", "wiki", "later")
@@ -83,6 +84,10 @@ class SampleCluster:
         return [name for name, (source, headers) in VISITORS.items()
                 if Client(self.nginx.chain, source=source).get(
                     f"{site}.scrimp.test", HTTPS_PORT, headers=headers).status == 200]
+
+    def status_with_link(self, key: str) -> int:
+        return Client(self.nginx.chain).get(
+            "photos.scrimp.test", HTTPS_PORT, headers={"Scrimplb-Key": key}).status
 
     def access(self) -> dict[str, list[str]]:
         return {site: self.allowed(site) for site in SITES}
@@ -149,10 +154,13 @@ def operate(cluster: SampleCluster) -> dict[str, Any]:
     cluster.wait_allowed("vault", ["office"])
     cluster.type("shop", "maint", "on", "paused")
     cluster.wait_allowed("paused", [])
-    if cluster.try_type("shop", "set", "--help").stdout.count("KEY"):
-        cluster.type("shop", "serve", f"wiki.scrimp.test:{HTTPS_PORT}", str(APPLICATION_PORT))
-        cluster.type("shop", "set", "wiki.scrimp.test", "allow", OFFICE)
-        cluster.wait_allowed("wiki", ["office"])
+    for name in ("wiki", "photos"):
+        cluster.type("shop", "serve", f"{name}.scrimp.test:{HTTPS_PORT}", str(APPLICATION_PORT),
+                     "--drop-guards")
+    cluster.type("shop", "set", "wiki.scrimp.test", "allow", OFFICE)
+    cluster.wait_allowed("wiki", ["office"])
+    shared = cluster.type("shop", "share", "photos.scrimp.test", "Gran", "--make-private")
+    cluster.type("lb", "ban", BANNED)
     pinned = re.findall(r"Generation (\w+)", nginx.text())[0]
     cluster.start_backend("later", site("later"))
     cluster.wait_allowed("later", list(VISITORS))
@@ -166,7 +174,7 @@ def operate(cluster: SampleCluster) -> dict[str, Any]:
     for name in ("shop", "later"):
         cluster.nodes[name].stop()
     return {"at": int(time.time()), "generations": generations,
-            "access": access}
+            "access": access, "link": re.findall(r"Scrimplb-Key: (\w+)", shared)[0]}
 
 
 def record(program: str, commit: str) -> None:
