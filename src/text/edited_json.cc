@@ -80,7 +80,6 @@ std::string syntax_error_at(std::string_view text, std::size_t offset) {
     if (rest[0] == '\'') return "single quotes; write \"";
     if (rest[0] == '#') return "a comment must begin with //";
     if (rest[0] == '"') return "a comma or a colon is missing before this string";
-    if (rest.starts_with("/*")) return "the file ends before a comment is closed";
     if (ascii::is_alphanumeric_or("/", rest[0]))
         return "a comma is missing, or a key or a string is not in double quotes";
     return "unexpected " + in_quotes(rest.substr(0, 1));
@@ -122,8 +121,9 @@ Result<Json> parse_edited_json(std::string_view bytes, const JsonLimits& limits)
     if (!error && offset == text.size()) return builder.take_root();
     const std::string position = text_position(text, offset) + ": ";
     if (!builder.error().empty()) return fail(position + builder.error());
-    if (builder.is_empty() && ascii::is_alphanumeric_or("<-/", text[offset]) &&
-        text.compare(offset, 2, "/*") != 0)
+    if (text.compare(offset, 2, "/*") == 0)
+        return fail(position + "invalid JSON: the file ends before this comment is closed");
+    if (builder.is_empty() && ascii::is_alphanumeric_or("<-/", text[offset]))
         return fail(position + "invalid JSON: the text must begin with { or [");
     return fail(position + "invalid JSON: " +
                 (error ? syntax_error_at(text, offset) : "more text follows the end"));

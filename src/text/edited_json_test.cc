@@ -122,7 +122,7 @@ TEST(EditedJson, is_rejected_with_the_line_and_the_cause) {
              {"[\n/secret]", "not in double quotes"},
              {"\n/secret", "must begin with { or ["},
              {"{\"a\":\n/* secret", "the file ends before"},
-             {"/* secret\n{}", "the file ends before"},
+             {"\n/* secret\n{}", "the file ends before"},
              {"[1\n2]", "a comma is missing"},
              {"{\nsecret: 1}", "not in double quotes"},
              {"[\n“secret”]", "typographic quotes"},

@@ -67,7 +67,7 @@ class Bots(LinkCase):
     def test_turned_away_requests_are_counted_apart(self):
         self.serve("b1", "--bots", "block")
         for _ in range(12):
-            self.statuses(CRAWLERS)
+            self.statuses(CRAWLERS[:5])
         shown = self.lb.wait_says(["status", WEB], WELL, "60 requests turned away")
         self.assertNotRegex(shown, r"[1-9]\d* 4xx|down for")
         self.lb.must("status")

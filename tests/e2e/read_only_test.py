@@ -85,6 +85,8 @@ def words_of(command, values):
         if "--format" in flags:
             yield from with_flag(arguments(required) + common, flags["--format"])
     if "--dry-run" in flags:
+        # A dry run waits for the proxy, which some of the settings leave without its helper.
+        common += ["--timeout", "3s"] if "--timeout" in flags else []
         yield [*arguments(command.positionals[:max(2, len(required))]), "--dry-run", *common]
     elif name not in LISTING:
         yield arguments(required) + common

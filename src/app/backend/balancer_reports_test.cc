@@ -72,7 +72,7 @@ TEST(BalancerReports, asks_for_the_upgrade_of_a_balancer_before_the_previous_rel
     const ReportedBackend backend(Json::object(), service::balancer_level_min - 1);
     EXPECT_EQ(backend.delivery.state, service::Delivery::State::Stuck);
     EXPECT_EQ(backend.delivery.problem.text(),
-              "lb runs a version of Scrimp LB before 0.5.0. Upgrade Scrimp LB on lb.");
+              "lb runs a version of Scrimp LB before 0.6.0. Upgrade Scrimp LB on lb.");
     EXPECT_EQ(backend.reports.delivery_problems(), std::vector{backend.delivery.problem});
 }
 

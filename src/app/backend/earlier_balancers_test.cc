@@ -38,36 +38,35 @@ class EarlierBalancersTest : public testing::Test {
 };
 
 TEST_F(EarlierBalancersTest, are_named_with_what_they_ignore) {
-    meet("new", R"({"type":"load-balancer","scrimplb":9})");
+    meet("new", R"({"type":"load-balancer","scrimplb":10})");
     meet("b2", R"({"type":"backend"})");
     EXPECT_EQ(take(), Texts{});
     meet("old", R"({"type":"load-balancer","scrimplb":8})");
-    EXPECT_EQ(take(), Texts{"the balancer old runs an earlier version and ignores options of "
-                            "'shop' (auth-check); install this version there"});
+    EXPECT_EQ(take(), Texts{}) << "it is reported as outdated instead";
     meet("go", R"({"type":"load-balancer"})");
     EXPECT_EQ(take(), Texts{"the balancer go runs the original Scrimp LB and ignores options of "
                             "'shop' (hsts, auth-check); install this version there"});
 }
 
 TEST_F(EarlierBalancersTest, have_warnings_for_commands_until_they_are_upgraded) {
-    meet("old", R"({"type":"load-balancer","scrimplb":8})");
+    meet("old", R"({"type":"load-balancer"})");
     const std::vector changed = {shop(with_policy)};
     EXPECT_EQ(balancers_.warnings(changed).size(), 1U);
     EXPECT_EQ(balancers_.warnings(changed), take());
     EXPECT_EQ(balancers_.warnings({shop({})}), Texts{});
     EXPECT_EQ(balancers_.warnings(changed, Texts{"shop"}).size(), 1U);
     EXPECT_EQ(balancers_.warnings(changed, Texts{"blog"}), Texts{});
-    meet("old", R"({"type":"load-balancer","scrimplb":9})");
+    meet("old", R"({"type":"load-balancer","scrimplb":10})");
     EXPECT_EQ(balancers_.warnings(changed), Texts{});
 }
 
 TEST_F(EarlierBalancersTest, are_named_once_until_something_changes) {
-    const std::string old = R"({"type":"load-balancer","scrimplb":8})";
+    const std::string old = R"({"type":"load-balancer"})";
     meet("old", old);
     meet("old", old, swim::Change::Suspected);
     EXPECT_EQ(take().size(), 1U);
     balancers_.set_applications({shop(with_policy)});
-    balancers_.set_applications({shop({.hsts = false})});
+    balancers_.set_applications({shop({})});
     EXPECT_EQ(take(), Texts{});
     balancers_.set_applications({shop(with_policy)});
     EXPECT_EQ(take().size(), 1U);

@@ -27,7 +27,7 @@ TEST(CallBytes, of_a_deployment) {
     expect_same_bytes<RotationReport>(
         R"({"applications":[{"connections":3,"gets-traffic":true,"healthy":false,"name":"shop",)"
         R"("others":2,"others-drain":true,"others-serving":1,"starting":"b2"}],"granted":true,)"
-        R"("holder":"b3","stopped-by":"b4"})");
+        R"("has-counts":true,"holder":"b3","stopped-by":"b4"})");
 }
 
 TEST(CallBytes, of_a_report_to_a_backend) {

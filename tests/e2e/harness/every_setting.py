@@ -143,15 +143,20 @@ class Settings:
         config |= {"provider": "http", "provider-config": self.section("provider-http"),
                    "tunnel": self.section("tunnel", public_key=GOSSIP_KEY, network="10.99.0.0/16",
                                           endpoint="10.0.0.1", hostname="lb.scrimp.test")}
-        del config["load-balancer-config"]["trusted-proxies"]
-        config["load-balancer-config"] |= {
-            "proxy-protocol-from": ["10.0.0.0/8"], "http3": False,
-            "notify": config.pop("notify"), "floating-address": self.section("floating-address"),
+        balancer = config["load-balancer-config"]
+        if balancer["generator"] != "caddy":
+            balancer["proxy-protocol-from"] = balancer.pop("trusted-proxies")
+        balancer |= {
+            "http3": False, "notify": config.pop("notify"),
+            "floating-address": self.section("floating-address"),
             "activation-socket": str(self.folder / "activate.sock")}
         return config
 
     def with_template(self) -> Json:
         config = self.working()
+        for key in ("stream-target", "runtime-socket", "traffic-metrics", "access-log", "http3",
+                    "automatic-https"):
+            config["load-balancer-config"].pop(key, None)
         config["load-balancer-config"] |= {
             "generator": "custom", "generator-target": str(self.folder / "custom.conf"),
             "template": self.file("template", f"# {SECRET}-template\n"), "generator-stdout": True}
