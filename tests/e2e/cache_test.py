@@ -426,8 +426,8 @@ class Outages(CachedSiteCase):
                                             ("text/html", "s-maxage=1, stale-while-revalidate"),
                                             ("text/css", "no-cache"),
                                             ("image/png", "max-age=1, must-revalidate"))]
-        self.forbidden = [self.stored(f"{SECOND}, {each}")
-                          for each in ("must-revalidate", "proxy-revalidate", "no-store", "private")]
+        self.forbidden = [self.stored(f"{SECOND}, {each}") for each in (
+            "must-revalidate", "proxy-revalidate", "no-store", "private")]
         outlast_a_second()
 
     def assert_copies(self, status=503):

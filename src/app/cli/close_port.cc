@@ -30,9 +30,10 @@ struct ClosePortArguments {
 
 int run_close_port(const ClosePortArguments& arguments) {
     const Result<plan::PortTarget> port = plan::parse_port_target(arguments.port);
-    if (!port || !port->host.empty())
+    if (!port || !port->host.empty()) {
         return report_error("PORT must be a number from 1 to 65535, such as 8080 or 53/udp",
                             exit_usage);
+    }
     std::vector<admin::TransportPort> ports;
     for (const bool is_udp : {false, true}) {
         if (!port->protocol || is_udp == (port->protocol == service::Protocol::Udp))

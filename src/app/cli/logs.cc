@@ -135,9 +135,10 @@ int run_logs(LogWords words, bool has_lines) {
     }
     if (const Result<void> valid = admin::check_filters(query); !valid)
         return report_error("--" + valid.error().message, exit_usage);
-    if (words.after_event != 0)
+    if (words.after_event != 0) {
         return report_error("--since: requests have no numbers; give a time such as 10m",
                             exit_usage);
+    }
     if (!has_lines && words.first_second) query.lines = admin::listed_requests_max;
     return print_requests(std::move(words));
 }

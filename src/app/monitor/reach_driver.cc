@@ -48,7 +48,7 @@ ReachDriver::ReachDriver(const Parts& parts)
     runtime::report_loss(runtime::state::checks, path_,
                          runtime::inspect_stored(runtime::state::checks, path_, restore));
     parts_.router.get_later("/v1/checks", [this](const auto&, const auto& reply) {
-        parts_.router_watch.check([this, reply] { handle_request(reply); });
+        parts_.router_watch.check(read_only_step(reply, [this, reply] { handle_request(reply); }));
     });
 }
 

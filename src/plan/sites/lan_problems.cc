@@ -98,9 +98,8 @@ std::vector<Problem> router_problems(const service::RoutingTable& table,
                 return each.visitor == address && each.at_ms / 1000 > unix_now - day_seconds &&
                        is_request_for(route.application, each);
             });
-            if (is_logged || !rejected.fault.empty())
-                found.push_back(
-                    router_problem(first_site_text(route.application), address, is_logged));
+            if (!is_logged && rejected.fault.empty()) continue;
+            found.push_back(router_problem(first_site_text(route.application), address, is_logged));
         }
     }
     return found;
