@@ -2,7 +2,7 @@
 
 import unittest
 
-from harness.booted import BootedCase
+from harness.booted import PACKAGES, BootedCase, debian_image
 from harness.fleet import ENGINE, OFFICE, PATIENCE, VISITOR
 from harness.process import run
 from harness.released import build_released_packages
@@ -14,6 +14,11 @@ SLOW_HELPER = '#!/bin/sh\nsleep 5\nexec /usr/bin/deb-systemd-invoke.real "$@"\n'
 
 
 class Upgrade(BootedCase):
+    @classmethod
+    def make_image(cls):
+        """The latest release is built with the preset `quick`, which needs the shared libfmt."""
+        return debian_image((*PACKAGES, "libfmt-dev"))
+
     def test_the_node_does_not_leave_the_cluster_even_on_a_slow_machine(self):
         machine = self.boot_balancer(self.packages)
         start_application(machine, HOME)
