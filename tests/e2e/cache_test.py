@@ -439,7 +439,7 @@ class Outages(CachedSiteCase):
                                  (200, "v1 for anybody", "STALE"))
                 self.assertEqual(copy.headers["cache-control"] == "no-store", bool(visitor))
             self.assertEqual([self.get(url, visitor).status
-                              for url in (*self.forbidden, page(HOUR))], 4 * [status])
+                              for url in (*self.forbidden, page(HOUR))], 5 * [status])
         for script in (ALICE, {"Token": "a", "Accept": "text/html", "Sec-Fetch-Dest": "empty"}):
             self.assertEqual(self.get(self.url, script).status, status)
         self.assertEqual(self.get(self.url, BROWSER, method="POST", body=b"a").status, status)
