@@ -53,6 +53,7 @@ class ChangeSimulation {
     /// The numbers of users or networks, or one size. An empty value is not set.
     using Value = std::set<int>;
     static constexpr int nobody = -1;
+    static inline const Value first_users{1, 2};
 
     struct Command {
         Setting setting;
@@ -103,8 +104,9 @@ class ChangeSimulation {
         host.disk.clear();
         host.known.clear();
         host.clock_offset = cluster_.random.chance(0.5) ? 3600 : 0;
-        files_[host.name] = {
-            {Setting::Users, {1, 2}}, {Setting::AdminNetworks, {1}}, {Setting::BodyLimit, {1}}};
+        files_[host.name] = {{Setting::Users, first_users},
+                             {Setting::AdminNetworks, {1}},
+                             {Setting::BodyLimit, {1}}};
         if (!host.is_balancer) write_file(host);
         was_routing_.erase(host.name);
         cluster_.start(host);
@@ -204,6 +206,28 @@ class ChangeSimulation {
         return false;
     }
 
+    /// A command ends each link that its machine knew of, and that its list omits.
+    [[nodiscard]] bool ends_link(const Command& command, int link) const {
+        if (command.setting != Setting::Users || command.value.empty() ||
+            command.value.contains(link))
+            return false;
+        return first_users.contains(link) ||
+               std::ranges::any_of(command.earlier, [&](std::size_t number) {
+                   return commands_[number].value.contains(link) &&
+                          commands_[number].setting == Setting::Users;
+               });
+    }
+
+    /// Concurrent lists of links are merged, so a link may be in only one of them.
+    void check_merged_links(const Host& balancer, const Value& links) const {
+        EXPECT_FALSE(links.empty()) << balancer.name << " needs no link";
+        for (const int link : links) {
+            const auto ends = [&](std::size_t each) { return ends_link(commands_[each], link); };
+            EXPECT_TRUE(std::ranges::none_of(balancer.known, ends))
+                << balancer.name << " accepts the ended link " << link;
+        }
+    }
+
     void check_setting(const Host& balancer, Setting setting, const char* url) {
         const std::vector<const Command*> commands = latest(balancer, setting);
         const std::optional<Value> value = served(balancer, setting, url);
@@ -231,6 +255,9 @@ class ChangeSimulation {
                 << testing::PrintToString(commands[0]->value);
             return;
         }
+        const auto is_unset = [](const Command* each) { return each->value.empty(); };
+        if (has_links_ && setting == Setting::Users && !std::ranges::all_of(commands, is_unset))
+            return check_merged_links(balancer, *value);
         const auto allows = [&](const Command* each) {
             return each->value.empty() ||
                    (!value->empty() && std::ranges::includes(each->value, *value));
