@@ -69,6 +69,7 @@ scrimp_header(libkainjow-mustache-dev MUSTACHE_INCLUDE_DIR kainjow/mustache.hpp)
 # Nettle's public-key half, for permits, and the arithmetic that it stands on.
 scrimp_system_library(nettle-dev HOGWEED_LIBRARY hogweed)
 scrimp_system_library(libgmp-dev GMP_LIBRARY gmp)
+scrimp_system_library(libpcre2-dev PCRE2_LIBRARY pcre2-8)
 # Of mbed TLS what reads certificates and keys, and nothing that speaks TLS.
 scrimp_system_library(libmbedtls-dev MBEDX509_LIBRARY mbedx509)
 scrimp_system_library(libmbedtls-dev MBEDCRYPTO_LIBRARY mbedcrypto)

@@ -10,7 +10,7 @@ case $release in
     *) boost_packages=(libboost{,-json,-url}-dev) ;;
 esac
 library_packages=("${boost_packages[@]}" libfmt-dev nettle-dev zlib1g-dev libmbedtls-dev
-    libcurl4-openssl-dev libexpat1-dev libpsl-dev libqrcodegen-dev libyaml-dev)
+    libcurl4-openssl-dev libexpat1-dev libpcre2-dev libpsl-dev libqrcodegen-dev libyaml-dev)
 build_packages=(cmake ninja-build git python3 "${library_packages[@]}" nlohmann-json3-dev
     libcli11-dev libexpected-dev libkainjow-mustache-dev libtomlplusplus-dev)
 clang_packages=(clang-19 lld-19)
@@ -114,6 +114,17 @@ setup() {
     if [[ " $* " = *' lint '* ]]; then fetch_actionlint; fi
 }
 
+# Unpacks Debian's PHP applications. Installing them would configure a web server and a database.
+fetch_php_applications() {
+    local folder=build/php-applications package
+    [ ! -d $folder ] || return 0
+    mkdir -p $folder.new
+    (cd $folder.new && apt-get download wordpress dokuwiki roundcube-core mediawiki cacti \
+        ldap-account-manager shaarli)
+    for package in "$folder".new/*.deb; do dpkg --extract "$package" $folder.new; done
+    mv $folder.new $folder
+}
+
 # setup_suite [FILE…]: installs what these suites need, with the proxy that SCRIMP_ENGINE names.
 setup_suite() {
     [ $# -gt 0 ] || return 0
@@ -129,6 +140,7 @@ setup_suite() {
     if [ "${SCRIMP_CONTAINERS:-}" = docker ] || grep -q docker-compose "$@"; then fetch_docker; fi
     if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
     if grep -q nextjs_blog "$@"; then fetch_npm tests/e2e/applications/nextjs_blog build/nextjs; fi
+    if grep -q php-applications "$@"; then fetch_php_applications; fi
     if grep -q KernelGuest "$@"; then fetch_kernel; fi
     if grep -q SmallServer "$@"; then fetch_server_image; fi
 }

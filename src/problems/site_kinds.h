@@ -81,6 +81,28 @@ inline constexpr ProblemKind folder_unreadable{
     "Tools such as `rsync -a` can leave such permissions. Run the `chmod` command that the message "
     "shows."};
 
+inline constexpr ProblemKind php_hangs{
+    "php-hangs", ProblemSeverity::Error, "All workers of php-fpm are stuck",
+    "Scripts wait for a database or another service, or run for a long time. Restart that service, "
+    "or raise `pm.max_children` in the pool's configuration."};
+
+inline constexpr ProblemKind folder_closed{
+    "folder-closed", ProblemSeverity::Error, "The site's folder is not served",
+    "The folder is a project with private files, it has lost `public/index.php`, or its "
+    "`.htaccess` "
+    "denies the front page. Run the command that the message shows."};
+
+inline constexpr ProblemKind htaccess_closes{
+    "htaccess-closes", ProblemSeverity::Warning, "An `.htaccess` file closes a part of a site",
+    "The file asks for a password, allows only some addresses, or cannot be read or evaluated. Set "
+    "a guard on that path, correct the file, or add it to the option `publish`."};
+
+inline constexpr ProblemKind htaccess_note{"htaccess-note", ProblemSeverity::Note,
+                                           "An `.htaccess` file may not have the intended effect",
+                                           "It denies a subfolder of a static site, the node "
+                                           "cannot look for it, or the proxy cannot apply it. "
+                                           "The message says what to do if that is not intended."};
+
 inline constexpr ProblemKind dns_record_lost{
     "dns-record-lost", ProblemSeverity::Error, "The site's DNS record was deleted or changed",
     "Correct the record, and check that the domain has not expired. If you have added a CDN, list "
@@ -163,15 +185,42 @@ inline constexpr ProblemKind maintenance{
     "maintenance", ProblemSeverity::Note, "The site is in maintenance",
     "End it with `scrimplb maintenance off`, or a drain with `scrimplb undrain`."};
 
-inline constexpr std::array site_kinds{
-    &app_not_listening,    &app_loopback_only, &app_timeout,          &app_unreachable,
-    &app_tls_failed,       &app_errors,        &page_broken,          &app_starting,
-    &app_held_back,        &app_unstable,      &health_check_failed,  &health_check_not_run,
-    &container_not_ready,  &folder_missing,    &folder_unreadable,    &dns_record_lost,
-    &site_without_backend, &site_drained,      &site_conflict,        &site_not_allowed,
-    &site_rejected,        &guards_differ,     &auth_allows_everyone, &standby_active,
-    &failback_needed,      &standby_down,      &maintenance,          &option_superseded,
-    &option_conflict,      &balancers_differ,  &app_untrusted,        &lan_rejected,
-    &redirect_loop};
+inline constexpr std::array site_kinds{&app_not_listening,
+                                       &app_loopback_only,
+                                       &app_timeout,
+                                       &app_unreachable,
+                                       &app_tls_failed,
+                                       &app_errors,
+                                       &page_broken,
+                                       &app_starting,
+                                       &app_held_back,
+                                       &app_unstable,
+                                       &health_check_failed,
+                                       &health_check_not_run,
+                                       &container_not_ready,
+                                       &folder_missing,
+                                       &folder_unreadable,
+                                       &dns_record_lost,
+                                       &site_without_backend,
+                                       &site_drained,
+                                       &site_conflict,
+                                       &site_not_allowed,
+                                       &site_rejected,
+                                       &guards_differ,
+                                       &auth_allows_everyone,
+                                       &standby_active,
+                                       &failback_needed,
+                                       &standby_down,
+                                       &maintenance,
+                                       &option_superseded,
+                                       &option_conflict,
+                                       &balancers_differ,
+                                       &app_untrusted,
+                                       &lan_rejected,
+                                       &redirect_loop,
+                                       &folder_closed,
+                                       &htaccess_closes,
+                                       &htaccess_note,
+                                       &php_hangs};
 
 }  // namespace scrimp::problems

@@ -114,6 +114,7 @@ std::span<const Generator> generators() {
                   .reads_proxy_protocol = true,
                   .holds_requests = true,
                   .applies_bans = true,
+                  .runs_pcre = true,
                   .hears_grpc_in_clear = false,
                   .traffic = nginx_traffic(),
                   .hide_secrets = hide_nginx_secrets,

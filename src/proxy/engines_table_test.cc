@@ -77,6 +77,7 @@ const std::map<std::string_view, Texts>& ways_to_ask() {
         {spa, {R"(true,"folder":"/srv/www")"}},
         {php, {R"(true,"folder":"/srv/www")"}},
         {php_fpm, {R"("9000","folder":"/srv/www")"}},
+        {publish, {R"(["/"],"folder":"/srv/www")"}},
         {tls, {"true"}},
         {application_socket, {R"("/run/app.sock")"}},
         {plain_http, {"true"}},

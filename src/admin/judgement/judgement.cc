@@ -91,7 +91,8 @@ void mark_undelivered(const Situation& situation, const Problem& cause, std::vec
 
 void mark_broken_folders(const Situation& situation, std::vector<Site>& sites) {
     for (const Problem& problem : situation.reported) {
-        if (!problem.is(problems::folder_missing) && !problem.is(problems::folder_unreadable))
+        if (!problem.is(problems::folder_missing) && !problem.is(problems::folder_unreadable) &&
+            !problem.is(problems::folder_closed) && !problem.is(problems::php_hangs))
             continue;
         for (Site& site : sites) {
             if (site.application == problem.subject && site.state != SiteState::Down)

@@ -79,7 +79,8 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    }),
       connection_limit_(loop, request_log_.thread(), ProxyFiles(config)),
       folders_(loop, proxy_program(config)),
-      htaccess_(loop, rollout.options.hold_socket),
+      folder_access_(loop, generator_of(config).runs_pcre, [this] { proxy_.handle_folders(); }),
+      php_(loop),
       traffic_(loop, config, rollout.options,
                [this](const auto& instance, const auto& outcomes) {
                    routes_.outliers().handle_requests(instance, outcomes);
@@ -87,9 +88,11 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
                }),
       running_requests_(loop, request_log_.thread(), routes_, traffic_,
-                        generator_of(config).marks_long_lived) {
-    // The proxy already serves these applications, and the first rollout may be seconds away.
-    for (const service::Application& each : config.applications) htaccess_.add(each);
+                        generator_of(config).marks_long_lived) {}
+
+void Balancer::use_baseline(admin::Baseline& baseline, const std::function<void()>& changed) {
+    folders_.use_baseline(baseline, changed);
+    folder_access_.use_baseline(baseline, changed);
 }
 
 RegistryDriver::Hooks Balancer::registry_hooks() {
@@ -107,8 +110,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
         openings_.handle_table(registry());
         routes_.monitor().handle_table(registry().table());
         folders_.watch(registry().table());
-        for (const service::Route& route : registry().table().routes)
-            htaccess_.add(route.application);
+        php_.watch(registry().table());
     };
     const auto ended = [this](const proxy::RolloutEnded& end, bool is_accepted) {
         if (is_accepted && !proxy_.rollout().serves_pinned)
@@ -120,6 +122,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
         handle_moved();
     };
     return {.files_read = files_read,
+            .folder_access = [this] { return folder_access_.access_for(registry().table()); },
             .rolling_out = rolling_out,
             .ended = ended,
             .sites_changed = [this] { listeners_.sites_changed(); },
@@ -150,8 +153,8 @@ std::vector<Problem> Balancer::problems() const {
     std::vector<Problem> all;
     for (std::vector<Problem> part :
          {proxy_.problems(), generations_.problems(), routes_.problems(), folders_.problems(),
-          connection_limit_.problems(), lockouts_.problems(), log_relay_.problems(),
-          router_watch_.problems()})
+          folder_access_.problems(), php_.problems(), connection_limit_.problems(),
+          lockouts_.problems(), log_relay_.problems(), router_watch_.problems()})
         std::ranges::move(part, std::back_inserter(all));
     return all;
 }

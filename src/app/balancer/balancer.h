@@ -15,12 +15,13 @@
 #include "app/balancer/ban_keeper.h"
 #include "app/balancer/connection_limit_watch.h"
 #include "app/balancer/deliveries.h"
+#include "app/balancer/folder_access_watch.h"
 #include "app/balancer/folder_watch.h"
 #include "app/balancer/generations.h"
-#include "app/balancer/htaccess_gate.h"
 #include "app/balancer/lockout_driver.h"
 #include "app/balancer/log_relay.h"
 #include "app/balancer/opening_log.h"
+#include "app/balancer/php_watch.h"
 #include "app/balancer/proxy_driver.h"
 #include "app/balancer/registry_driver.h"
 #include "app/balancer/request_log.h"
@@ -53,7 +54,8 @@ class Balancer {
         std::int64_t known_at = 0);
 
     [[nodiscard]] Listeners& listeners() { return listeners_; }
-    [[nodiscard]] FolderWatch& folders() { return folders_; }
+    /// Call before the loop runs. The baseline remembers facts about the served folders.
+    void use_baseline(admin::Baseline& baseline, const std::function<void()>& changed);
     /// Applies the settings that can change while the node runs.
     void apply(const Config& config);
     /// Call when a delivery may have changed for a reason outside the balancer.
@@ -100,7 +102,8 @@ class Balancer {
     Generations generations_;
     ConnectionLimitWatch connection_limit_;
     FolderWatch folders_;
-    HtaccessGate htaccess_;
+    FolderAccessWatch folder_access_;
+    PhpWatch php_;
     ProxyTraffic traffic_;
     RunningRequests running_requests_;
     RouterWatch router_watch_{registry(), request_log_};

@@ -56,6 +56,7 @@ void CacheSpaceWatch::handle_table(const service::RoutingTable& table) {
     const bool was_idle = std::exchange(folders_, {}).empty();
     for (const auto* const routes : {&table.routes, &table.offline}) {
         for (const service::Route& route : *routes) {
+            if (runs_php(*route.application.options)) folders_.insert(paths_.buffer_directory);
             if (route.cache.epoch != 0)
                 folders_.insert(proxy::cache_folder(paths_.directory, route.cache.slot));
         }
@@ -76,7 +77,7 @@ void CacheSpaceWatch::check() {
             &problems::disk_failing, full->folder,
             fmt::format("The disk with {} is nearly full. {}", full->folder,
                         full->paused
-                            ? "The cache stores nothing."
+                            ? "The cache stores nothing, and PHP's responses are not buffered."
                             : "The cache cannot be paused: " + full->paused.error().message),
             fmt::format("Free at least {} MB on that disk.", service::cache_free_megabytes_min)};
         if (!was_reported) runtime::log_warning(problem_.text());

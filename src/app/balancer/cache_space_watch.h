@@ -1,5 +1,5 @@
-// Stops the proxy from storing copies while the cache's disk is nearly full. It would otherwise
-// break off each response that it fails to store.
+// Stops the proxy from storing copies and PHP's responses while its disk is nearly full. It would
+// otherwise break off each response that it fails to store.
 #pragma once
 
 #include <set>
@@ -20,7 +20,7 @@ class CacheSpaceWatch {
     CacheSpaceWatch(boost::asio::io_context& loop, runtime::FileThread& files,
                     proxy::CacheFiles paths);
 
-    /// Only the folders of the table's caches are checked.
+    /// Only the folders that the table's caches and PHP sites use are checked.
     void handle_table(const service::RoutingTable& table);
     [[nodiscard]] const Problem& problem() const { return problem_; }
 

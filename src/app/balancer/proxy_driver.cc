@@ -102,7 +102,11 @@ void ProxyDriver::apply(const Config& config) {
 void ProxyDriver::roll_out() {
     // A text without the certificates would take them from their sites.
     awaits_files_ = !certificates_.is_complete() || !foreign_.admits(registry_.table());
+    const service::FolderAccessMap* const folders =
+        awaits_files_ ? nullptr : hooks_.folder_access();
+    awaits_files_ = folders == nullptr;
     if (awaits_files_) return;
+    rollout_.set_folders(*folders);
     has_table_ = true;
     log_.handle_table(registry_.table().revision);
     hooks_.rolling_out();
@@ -119,6 +123,10 @@ void ProxyDriver::roll_out() {
     for (const Problem& each : weakened_) {
         if (std::ranges::find(told, each) == told.end()) budget_.warning(each.text());
     }
+}
+
+void ProxyDriver::handle_folders() {
+    if (awaits_files_ || has_table_) roll_out();
 }
 
 void ProxyDriver::handle_early_hints(const Endpoint& backend) {

@@ -35,7 +35,9 @@ namespace scrimp::app {
 class ProxyDriver {
   public:
     struct Hooks {
-        std::function<void()> files_read;   ///< The certificates or the operator's sites were read.
+        std::function<void()> files_read;  ///< The certificates or the operator's sites were read.
+        /// Returns null until the folders of the table have been read.
+        std::function<const service::FolderAccessMap*()> folder_access;
         std::function<void()> rolling_out;  ///< The registry's table is about to go to the proxy.
         std::function<void(const proxy::RolloutEnded&, bool is_accepted)> ended;
         std::function<void()> sites_changed;  ///< served_table() or the certificates have changed.
@@ -56,6 +58,8 @@ class ProxyDriver {
     void set_traffic(const proxy::TrafficCounts* traffic) { rollout_.set_traffic(traffic); }
     /// Hands the registry's table to the proxy.
     void roll_out();
+    /// Call when the result of Hooks::folder_access has changed.
+    void handle_folders();
     /// Call when a backend has sent status 103.
     void handle_early_hints(const Endpoint& backend);
     /// Whether visitors may still reach such a backend without the relay that the proxy needs.
@@ -142,7 +146,7 @@ class ProxyDriver {
     std::int64_t rolled_out_at_ = 0;
     bool needs_record_ = false;
     bool has_table_ = false;             ///< The rollout has received one.
-    bool awaits_files_ = false;          ///< A table waits for `certificates_` or `foreign_`.
+    bool awaits_files_ = false;          ///< A table waits for certificates, sites or folders.
     bool has_new_certificates_ = false;  ///< The rollout lacks them.
 };
 

@@ -218,6 +218,8 @@ Verb serve_verb(CLI::App& cli, const std::shared_ptr<SiteArguments>& arguments) 
                 if (const Result<void> placed = check_target_order(verb); !placed)
                     return report_error(placed.error().message, exit_usage);
                 for (const std::string& each : arguments->values) arguments->target += "," + each;
+                if (arguments->command.force)
+                    consent_to_project(arguments->target, arguments->flags);
                 return run_request(
                     read_serve_request(arguments->site, arguments->target, arguments->flags),
                     *arguments, serve);

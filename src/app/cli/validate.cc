@@ -20,6 +20,7 @@
 #include "app/config/config.h"
 #include "app/config/sections.h"
 #include "app/setup/file_check.h"
+#include "app/setup/folder_check.h"
 #include "base/lines.h"
 #include "runtime/host/files.h"
 #include "text/json.h"
@@ -221,6 +222,8 @@ int validate(ValidateOptions options) {
     if (config->load_balancer) {
         const std::string missing = missing_http3(*config, render_options(*config));
         if (!missing.empty()) config->warnings.push_back(missing);
+        for (const Problem& each : folder_problems(config->applications, *config))
+            config->warnings.push_back(each.text());
     }
     if (options.fix) std::ranges::move(files_to_fix(*config), std::back_inserter(config->warnings));
     std::string kind = config->load_balancer ? "a load balancer" : "a backend";

@@ -74,6 +74,8 @@ inline constexpr auto option_examples = std::to_array<OptionExample>({
      "--protocol tcp --listen-port 2222 --proxy-protocol"},
     {option_group::target, "php", "", "--folder /srv/wordpress --php"},
     {option_group::target, "php-fpm", "9000", "--folder /srv/wordpress --php-fpm 9000"},
+    {option_group::target, "publish", "/old/.htaccess",
+     "--folder /srv/www --publish /old/.htaccess"},
     {option_group::target, "tls", "", "--protocol tcp --listen-port 8883 --tls"},
     {option_group::target, "tls-passthrough"},
     {option_group::target, "application-host", "192.168.1.20"},

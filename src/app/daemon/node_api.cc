@@ -84,8 +84,8 @@ void RunningNode::start_monitoring(const AdminSources& sources) {
                                    return peers_.balancers.all().size() > 1 ||
                                           !peers_.offline.absent_balancers().empty();
                                }});
-        balancer()->folders().use_baseline(balancing_.reach->baseline(),
-                                           [this] { balancing_.reach->store_baseline(); });
+        balancer()->use_baseline(balancing_.reach->baseline(),
+                                 [this] { balancing_.reach->store_baseline(); });
         start_visits();
         balancing_.history = std::make_unique<HistoryDriver>(loop_, sources, files_, peers_.calls);
     }

@@ -9,8 +9,8 @@
 
 #include "app/config/keys.h"
 #include "app/config/sections.h"
+#include "app/setup/folder_check.h"
 #include "app/setup/password.h"
-#include "app/setup/php_site.h"
 #include "app/setup/site_change.h"
 #include "base/lines.h"
 #include "base/quoting.h"
@@ -240,6 +240,17 @@ Result<plan::ServeRequest> read_serve_request(const std::string& site, const std
         .and_then([](const plan::ServeRequest& request) {
             return check_valid(request).map([&request] { return request; });
         });
+}
+
+void consent_to_project(const std::string& target, OptionFlags& flags) {
+    namespace key = service::option_key;
+    const auto values = [&flags](std::string_view name) -> auto& {
+        return flags[std::string(name)];
+    };
+    if (!values(key::php).empty() || !values(key::php_fpm).empty() || !values(key::publish).empty())
+        return;
+    const std::string& folder = values(key::folder).empty() ? target : values(key::folder).front();
+    if (!folder.empty() && is_php_project(folder)) values(key::publish) = {"/"};
 }
 
 Result<plan::SetRequest> read_set_request(const std::string& site, const std::string& key,

@@ -61,4 +61,7 @@ struct TypedEdit {
 [[nodiscard]] Result<plan::SetRequest> read_unset_request(const std::string& site,
                                                           const std::vector<std::string>& keys);
 
+/// With --force, `serve` publishes a PHP application as a static site. This sets `publish` for it.
+void consent_to_project(const std::string& target, OptionFlags& flags);
+
 }  // namespace scrimp::app

@@ -8,9 +8,11 @@
 #include <fmt/ranges.h>
 
 #include "app/config/sections.h"
+#include "app/setup/folder_check.h"
 #include "app/setup/machine_facts.h"
 #include "app/setup/plan_review.h"
 #include "base/sorted.h"
+#include "problems/site_kinds.h"
 #include "service/application/metadata.h"
 #include "text/json.h"
 
@@ -113,6 +115,12 @@ Result<plan::FileReview> check_files_together(std::vector<TextFile> files,
     if (!review) return review;
     review->warnings.insert(review->warnings.begin(), gathered.warnings.begin(),
                             gathered.warnings.end());
+    if (node && node->config.load_balancer) {
+        for (const Problem& each : folder_problems(gathered.applications, node->config)) {
+            (each.is(problems::folder_closed) ? review->outages : review->warnings)
+                .push_back(each.text());
+        }
+    }
     for (const TextFile& file : files) {
         const Json json =
             parse_edited_json(*file.text, {.bytes_max = file.text->size()}).value_or(Json::array());

@@ -10,7 +10,7 @@
 #include "app/engines/common/processes.h"
 #include "app/engines/engines.h"
 #include "app/setup/address.h"
-#include "app/setup/php_site.h"
+#include "app/setup/folder_check.h"
 #include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
 #include "service/application/local.h"
@@ -79,8 +79,7 @@ Result<void> check_local_path(const service::Application& application, const Con
     if (user) {
         if (auto usable = check_access_by(*user, path, is_folder); !usable) return usable;
     }
-    if (runs_php(*application.options)) return check_php_site(application, user, command);
-    return is_folder ? check_static_folder(path, command) : Result<void>();
+    return is_folder ? check_folder(application, config, user, command) : Result<void>();
 }
 
 std::map<std::string, std::string> real_folders(

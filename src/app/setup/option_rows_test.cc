@@ -74,6 +74,7 @@ Json largest_values() {
             {"php-fpm", "/" + std::string(106, 'p')},
             {"sticky-cookie", std::string(64, 'c')},
             {"paths", paths},
+            {"publish", paths},
             {"body-limit", "1024g"},
             {"connect-timeout", "1m"},
             {"read-timeout", "24h"},
@@ -204,7 +205,9 @@ class EveryOption : public testing::TestWithParam<RowFacts> {
         login_ = announce(balancer_, "b0", {plain("login")});
     }
 
-    [[nodiscard]] bool needs_folder() const { return key_ == "spa" || key_.starts_with("php"); }
+    [[nodiscard]] bool needs_folder() const {
+        return key_ == "spa" || key_ == "publish" || key_.starts_with("php");
+    }
 
     /// What a balancer routes for the shop after a restart.
     service::Options after_restart(const service::SnapshotMember& backend) {

@@ -74,7 +74,7 @@ void ApplicationEntry::set_target(const Target& target) {
     const auto* const socket = std::get_if<SocketTarget>(&target);
     const auto* const port = std::get_if<PortTarget>(&target);
     set_value(values, key::folder, folder != nullptr ? Json(folder->path) : Json());
-    for (const std::string_view option : {key::spa, key::php, key::php_fpm}) {
+    for (const std::string_view option : {key::spa, key::php, key::php_fpm, key::publish}) {
         if (folder == nullptr) set_value(values, option, Json());
     }
     set_value(values, key::application_socket, socket != nullptr ? Json(socket->path) : Json());

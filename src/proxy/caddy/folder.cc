@@ -12,6 +12,7 @@
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/media_types.h"
 #include "proxy/generator/php_source.h"
+#include "service/folders/pcre.h"
 
 namespace scrimp::proxy {
 namespace {
@@ -199,8 +200,17 @@ class FolderHandlers {
 
 }  // namespace
 
-void write_caddy_folder(JsonWriter& json, const service::Options& options,
-                        const FolderRules& rules) {
+void write_caddy_folder(JsonWriter& json, const service::Options& options, const FolderRules& rules,
+                        const service::FolderAccess& access) {
+    for (const std::string& folder : access.closed) {
+        // RE2 matches characters, and the name of a folder need not be valid UTF-8.
+        std::string pattern = "^";
+        for (const char c : folder)
+            pattern += static_cast<unsigned char>(c) < 0x80 ? service::pcre_literal({&c, 1}) : ".?";
+        json.raw(caddy::only_for(
+            fmt::format(R"({{"path_regexp": {{"pattern": {}}}}})", json_string(pattern)),
+            caddy::answer_with(403)));
+    }
     FolderHandlers(options, rules).write(json);
 }
 

@@ -7,12 +7,13 @@
 
 #include "proxy/generator/folder_rules.h"
 #include "service/application/options.h"
+#include "service/folders/folder_access.h"
 #include "text/json_writer.h"
 
 namespace scrimp::proxy {
 
 /// Writes to an open list of handlers, after the guards and the removal of the prefix.
-void write_caddy_folder(JsonWriter& json, const service::Options& options,
-                        const FolderRules& rules);
+void write_caddy_folder(JsonWriter& json, const service::Options& options, const FolderRules& rules,
+                        const service::FolderAccess& access);
 
 }  // namespace scrimp::proxy

@@ -151,6 +151,7 @@ class RouteWriter {
           options_(*route_.application.options),
           login_(place.login),
           folder_(place.folder),
+          access_(service::folder_access_of(caddy.folders, place.route.application, place.path)),
           path_(place.path),
           prefix_(stripped_prefix(options_, place.path)),
           plain_(place.plain),
@@ -191,7 +192,7 @@ class RouteWriter {
                                set_header("Destination", "{http.vars.scrimp_destination}")));
         }
         answer();
-        if (!options_.folder.empty()) return write_caddy_folder(json_, options_, folder_);
+        if (!options_.folder.empty()) return write_caddy_folder(json_, options_, folder_, access_);
         if (options_.read_timeout) upgrades();
         proxy(false);
     }
@@ -521,6 +522,7 @@ class RouteWriter {
     const service::Options& options_;
     const service::Route* login_;
     const FolderRules& folder_;
+    const service::FolderAccess& access_;
     std::string_view path_;
     std::string_view prefix_;  ///< What is removed from requests.
     bool plain_;

@@ -163,6 +163,7 @@ std::string custom_name_of(const KeySpec& option) {
     if (option.name == service::option_key::standby) return "";
     if (option.name == service::option_key::shared_data) return "";
     if (option.name == service::option_key::auth_check) return "";
+    if (option.name == service::option_key::publish) return "";
     for (const std::string_view key : {service::option_key::share, service::option_key::php,
                                        service::option_key::php_fpm, service::option_key::tls}) {
         if (option.name == key) return "";  // See lacks_custom().

@@ -22,6 +22,7 @@
 #include "proxy/generator/table_diff.h"
 #include "proxy/generator/text.h"
 #include "proxy/generator/traffic.h"
+#include "service/folders/folder_access.h"
 #include "service/members/policy.h"
 
 namespace scrimp::proxy {
@@ -120,6 +121,8 @@ struct RenderOptions {
     std::vector<Endpoint> container_endpoints = {};
     /// The upstreams that the proxy reaches through the node (proxy/generator/early_hints.h).
     std::vector<Endpoint> relayed = {};
+    /// What the .htaccess files of the served folders deny.
+    service::FolderAccessMap folders = {};
     /// True if nginx verifies backends against the directory of backend_ca_path, instead of the
     /// file itself. See proxy/generator/backend_trust.h.
     bool uses_ca_directory = false;
@@ -205,6 +208,7 @@ struct CacheFiles {
     /// The proxy stores no copies while this file exists. It is empty if the node has no directory
     /// that the proxy can read.
     std::string pause_file{};
+    std::string buffer_directory{};  ///< It is on the disk on which responses are buffered.
 };
 
 /// For so long after a proxy has confirmed a generation, its old workers may accept connections.
@@ -259,6 +263,7 @@ struct Generator {
     /// Whether the text implements Route::is_held and Route::is_login_held.
     bool holds_requests = false;
     bool applies_bans = false;  ///< Whether the text implements RoutingTable::bans.
+    bool runs_pcre = false;     ///< Whether the text implements FolderAccess::rules.
     /// Whether the proxy accepts gRPC without TLS.
     bool hears_grpc_in_clear = true;
     /// Nothing: the proxy does not tell of its requests.

@@ -211,6 +211,12 @@ bool read_busy(std::string_view name, std::set<std::string>& names) {
     return is_certificate_name(name) && names.size() <= busy_certificates_max;
 }
 
+bool read_folder(std::string_view line, service::FolderAccessMap& folders) {
+    const std::string key(take_word(line));
+    const auto access = service::read_folder_access_line(line);
+    return access && folders.emplace(key, *access).second;
+}
+
 bool read_input(std::string_view key, std::string_view value, service::RoutingTable& table,
                 RenderOptions& options, NotedCertificates& certificates) {
     if (key == "route") return read_route(value, table);
@@ -249,6 +255,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         return !certificates.all.empty() && is_fingerprint(value);
     }
     if (key == "busy") return read_busy(value, options.busy_certificates);
+    if (key == "folder") return read_folder(value, options.folders);
     if (key == "list") return certificates.read_list(value, options);
     if (key == "page") return read_page(value, options);
     if (key == "version") return read_number(value, options.proxy_version);
@@ -339,6 +346,8 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (options.request_capacity != 0) add("capacity ", std::to_string(options.request_capacity));
     for (const Endpoint& each : options.container_endpoints) add("container ", each.text());
     for (const Endpoint& each : options.relayed) add("relayed ", each.text());
+    for (const auto& [key, access] : options.folders)
+        add("folder ", key + " " + service::folder_access_line(access));
     if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
     if (options.uses_ca_directory) add("ca-directory", "");
@@ -400,6 +409,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     options.uses_ca_directory = false;
     options.container_endpoints.clear();
     options.relayed.clear();
+    options.folders.clear();
     while (!text.empty()) {
         std::string_view line = take_line(text);
         const bool is_marked = skip(line, input_mark);

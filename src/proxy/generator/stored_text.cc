@@ -56,6 +56,7 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     options.uses_ca_directory = false;
     options.away = std::move(noted.away);
     options.busy_certificates = std::move(noted.busy_certificates);
+    options.folders.merge(noted.folders);
     options.container_endpoints = std::move(noted.container_endpoints);
     Result<Rendered> rendered = generator.render(*table, options);
     if (!rendered) return tl::unexpected(rendered.error());

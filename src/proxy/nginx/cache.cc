@@ -255,7 +255,8 @@ CacheFiles nginx_cache_files(const RenderOptions& options) {
     return {.directory = is_packaged ? "/var/cache/scrimplb-nginx"
                                      : fmt::format("{}.{}.cache", target.substr(0, name),
                                                    target.substr(name)),
-            .pause_file = options.hold_socket.empty() ? "" : options.hold_socket + ".disk-full"};
+            .pause_file = options.hold_socket.empty() ? "" : options.hold_socket + ".disk-full",
+            .buffer_directory = is_packaged ? "/var/lib/nginx" : target.substr(0, name)};
 }
 
 void write_cache_settings(Text& text, const RenderOptions& options,

@@ -9,16 +9,13 @@
 #include "proxy/generator/media_types.h"
 #include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
-#include "proxy/nginx/hold.h"
+#include "proxy/nginx/htaccess.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
+#include "service/folders/request_match.h"
 
 namespace scrimp::proxy {
 namespace {
-
-std::string folder_location(const NginxPlace& place, std::string_view purpose) {
-    return fmt::format("@scrimp_folder_{}_{}", purpose, place.number);
-}
 
 void declare_utf8(Text& text) {
     text.line("charset utf-8;");
@@ -36,6 +33,7 @@ class FolderWriter {
           write_response_(write_response) {}
 
     void write() {
+        write_deep_htaccess_check(text_, place_);
         search();
         assets();
         pages();
@@ -53,27 +51,36 @@ class FolderWriter {
         write_if_unavailable(text_, options_.error_page);
     }
 
-    /// Chooses the file and the location that serves it. This location itself serves the files
-    /// whose extensions are left to nginx's own table.
-    void search() {
-        open("search");
+    /// Opens a location that chooses the location for a file. It serves the files whose extensions
+    /// are left to nginx's own table itself.
+    void open_choosing(std::string_view purpose) {
+        open(purpose);
         text_.line("if_modified_since exact;");  // A rollback restores older files.
         if (!content_type_.empty()) write_own_type();
         text_.line(fmt::format("error_page 418 = {};", folder_location(place_, "asset")));
         text_.line(fmt::format("error_page 419 = {};", folder_location(place_, "page")));
         text_.line(fmt::format("error_page 404 {};", folder_location(place_, "fallback")));
+    }
+
+    void search() {
+        open_choosing("search");
         set_fallback("fallback", rules_.not_found);
         withhold_files();
         find_file();
+        apply_htaccess();
+        serve_file();
+        write_directory_redirect(text_, place_, {"index.html"});
+        if (rules_.serves_deep_links()) deep_links();
+        text_.line("return 404;");
+        text_.close();
+    }
+
+    void serve_file() {
         write_line_if(text_, fmt::format("$scrimp_file ~* \"{}\"", asset_name_pattern()),
                       "return 418;");
         write_line_if(text_, fmt::format("$scrimp_file ~* \"[.]({})$\"", html_type.alternatives()),
                       "return 419;");
         write_line_if(text_, "$scrimp_file != ''", "rewrite ^ $scrimp_file break;");
-        write_directory_redirect(text_, place_, {"index.html"});
-        if (rules_.serves_deep_links()) deep_links();
-        text_.line("return 404;");
-        text_.close();
     }
 
     void set_fallback(std::string_view variable, const FallbackFile& file) {
@@ -97,13 +104,6 @@ class FolderWriter {
     /// Sets $scrimp_name to the requested path within the folder, and $scrimp_file to the file that
     /// it refers to. $scrimp_file is empty if there is no such file.
     void find_file() {
-        const std::string_view prefix = stripped_prefix(options_, place_.path);
-        text_.line(fmt::format("set $scrimp_name {};", prefix.empty() ? "$uri" : "''"));
-        if (!prefix.empty()) {
-            write_set_if(
-                text_, fmt::format("$uri ~* \"(?s)^{}(?<scrimp_rest>/.*)\"", path_pattern(prefix)),
-                "name", "$scrimp_rest");
-        }
         write_name_in_folder(text_, stripped_prefix(options_, place_.path));
         text_.line("set $scrimp_html '';");
         write_set_if(text_, R"($scrimp_name ~ "[^/]\z")", "html", "$scrimp_name.html");
@@ -115,6 +115,28 @@ class FolderWriter {
         write_set_if(text_, "!-f $document_root$scrimp_file", "file", "");
     }
 
+    void apply_htaccess() {
+        if (!has_htaccess_rules(place_)) return;
+        // This location takes the requests for which the file's name is not the requested one.
+        text_.line(fmt::format("error_page 421 = {};", folder_location(place_, "indirect")));
+        write_line_if(text_, "$scrimp_file != $scrimp_name", "return 421;");
+        write_htaccess_rules(text_, place_, "$scrimp_name", "$scrimp_name",
+                             service::path_kind::file);
+        serve_file();
+        text_.close();
+        open_choosing("indirect");
+        text_.line(fmt::format("set $scrimp_kind {};", service::path_kind::missing));
+        write_set_if(text_, "-d $document_root$scrimp_name", "kind", service::path_kind::directory);
+        write_htaccess_rules(text_, place_, "$scrimp_name", "$scrimp_name", "$scrimp_kind");
+        // Without a file, the request is judged once more as it is.
+        text_.line("set $scrimp_html $scrimp_name;");
+        text_.open("if ($scrimp_file)");
+        text_.line(fmt::format("set $scrimp_kind {};", service::path_kind::indirect));
+        text_.line("set $scrimp_html $scrimp_file;");
+        text_.close();
+        write_htaccess_rules(text_, place_, "$scrimp_html", "$scrimp_html", "$scrimp_kind");
+    }
+
     /// A deep link is a page navigation, or a path whose last segment has no dot.
     void deep_links() {
         text_.line(fmt::format("error_page 420 = {};", folder_location(place_, "fallback")));
@@ -122,6 +144,7 @@ class FolderWriter {
         set_fallback("html", rules_.dedicated_shell);
         write_set_if(text_, "-f $document_root$scrimp_html", "shell", "$scrimp_html");
         write_line_if(text_, "!-f $document_root$scrimp_shell", "return 404;");
+        write_indirect_htaccess_rules(text_, place_, "$scrimp_shell");
         for (const std::string& condition : {fmt::format("$http_accept ~ {}", page_type),
                                              std::string("$scrimp_name !~ \"[.][^/]*$\"")}) {
             text_.open(fmt::format("if ({})", condition));
@@ -224,10 +247,6 @@ void write_asset_types(Text& text) {
     text.close();
     declare_utf8(text);
     text.line(fmt::format("charset_types{};", text_types));
-}
-
-void write_folder_entry(Text& text, const NginxPlace& place) {
-    write_jump_after_access(text, folder_location(place, "search"));
 }
 
 void write_folder_locations(Text& text, const NginxPlace& place,

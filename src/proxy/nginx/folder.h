@@ -15,15 +15,11 @@
 
 namespace scrimp::proxy {
 
-/// Writes to the open location of the place, after its guards. An `if` that does not return would
-/// disable these directives.
-void write_folder_entry(Text& text, const NginxPlace& place);
-
 /// Writes the site's response headers and compression to a location. See write_response_headers()
 /// for the parameter.
 using FolderResponseWriter = std::function<void(bool is_fallback)>;
 
-/// Writes the named locations that follow write_folder_entry().
+/// Writes the named locations that follow write_folder_entry() of htaccess.h.
 void write_folder_locations(Text& text, const NginxPlace& place,
                             const FolderResponseWriter& write_response);
 

@@ -27,6 +27,7 @@
 #include "proxy/nginx/folder.h"
 #include "proxy/nginx/forwarding.h"
 #include "proxy/nginx/hold.h"
+#include "proxy/nginx/htaccess.h"
 #include "proxy/nginx/login.h"
 #include "proxy/nginx/logs.h"
 #include "proxy/nginx/passwords.h"
@@ -110,6 +111,8 @@ class PlaceWriter {
             text_.line("set $scrimp_destination $http_destination;");
         // nginx checks a request's limits only once, and they depend on whether it uses the cache.
         has_cache() ? write_counted_site(text_, "") : counter();
+        if (limits_stored_uploads(place_.options, options_))
+            write_storing_site(text_, place_.counter);
         // The location that handles status 403 for the authentication service reads this variable.
         if (login_) text_.line("set $scrimp_refusal '';");
         place_.links.write_check(text_, options_, place_.values);
@@ -416,10 +419,8 @@ class PlaceWriter {
         if (options_.folder.empty()) {
             compression();
             request(traffic);
-        } else if (runs_php(options_)) {
-            body_limit();
-            write_php_entry(text_, place_);
         } else {
+            if (runs_php(options_)) body_limit();
             write_folder_entry(text_, place_);
         }
         backend_tls();
@@ -471,7 +472,9 @@ class PlaceWriter {
             // next request that gets the slot needs room for one more.
             return write_concurrency_limit(text_, *limit + (has_queue() && !is_named() ? 1 : 0));
         }
-        if (is_long_lived) write_site_share(text_, place_.options, is_long_lived);
+        const bool stores = limits_stored_uploads(place_.options, options_);
+        if (is_long_lived || stores) write_site_share(text_, place_.options, is_long_lived);
+        if (stores) write_stored_upload_limits(text_, options_);
     }
 
     void line_of(std::string_view directive, std::string_view value) {

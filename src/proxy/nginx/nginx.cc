@@ -50,6 +50,7 @@
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/forwarding.h"
+#include "proxy/nginx/htaccess.h"
 #include "proxy/nginx/location.h"
 #include "proxy/nginx/login_answer.h"
 #include "proxy/nginx/logs.h"
@@ -128,6 +129,7 @@ class Renderer {
             generation_at_.push_back(write_closing_maps(text_, options_));
         write_retry_maps(text_, table_, upstream_names_);
         write_upload_zone(text_, options_);
+        write_stored_upload_zones(text_, options_, table_);
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_, options_);
         sites_.links().write_variables(text_);
@@ -141,6 +143,7 @@ class Renderer {
         if (has_logins(table_)) write_login_answer_maps(text_, options_);
         write_origin_maps(text_, table_);
         write_php_maps(text_, table_);
+        write_htaccess_maps(text_, table_, options_);
         write_redirect_map(text_, table_);
         write_caching_maps(text_, table_);
         write_limit_zones(text_, table_);

@@ -6,31 +6,31 @@
 
 #include <fmt/format.h>
 
-#include "proxy/generator/htaccess_gate.h"
 #include "proxy/generator/php_source.h"
 #include "proxy/generator/prefix.h"
+#include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/error_pages.h"
 #include "proxy/nginx/folder.h"
 #include "proxy/nginx/forwarding.h"
-#include "proxy/nginx/hold.h"
+#include "proxy/nginx/htaccess.h"
 #include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
 #include "service/application/local.h"
+#include "service/folders/request_match.h"
 
 namespace scrimp::proxy {
 namespace {
 
-/// nginx asks the node about every file that is nested more deeply.
-constexpr int htaccess_depth_max = 10;
-
-/// Matches hidden files, names with control characters, logs, databases and backups.
+/// Matches hidden files and names with control characters. Also matches logs, databases and
+/// backups, with any suffixes that rotation, compression and SQLite add.
 constexpr std::string_view private_file_pattern =
-    R"(/[.](?!well-known/)|[\x00-\x1f]|(?:[.](?:log|ini|sql|sqlite3?|db|bak|old|orig)(?:[.]gz)?|~)\z)";
+    R"(/[.](?!well-known/)|[\x00-\x1f]|~\z|)"
+    R"((?:[.](?:log|ini|sql|sqlite3?|db3?|dump|bak|old|orig)|[/_.-](?:error|access)_log))"
+    R"((?:[._-](?:[0-9]++|wal|shm|journal|gz|xz|bz2|zst|lz4|br|zip|7z|tar))*+\z)";
 
-std::string php_location(const NginxPlace& place, std::string_view purpose) {
-    return fmt::format("@scrimp_php_{}_{}", purpose, place.number);
-}
+/// The deepest subfolder whose index.php receives the URLs below it.
+constexpr int front_controller_depth_max = 4;
 
 class PhpWriter {
   public:
@@ -38,54 +38,142 @@ class PhpWriter {
         : text_(text),
           place_(place),
           options_(*place.application.options),
+          access_(folder_access_of(place)),
           prefix_(stripped_prefix(options_, place.path)),
-          htaccess_path_(fmt::format("{}htaccess/{}", nginx_hold_subrequest, place.number)),
           write_settings_(write_settings) {}
 
     void write() {
+        write_deep_htaccess_check(text_, place_);
         search();
+        page();
         open("asset");
         write_asset_types(text_);
         text_.line("try_files $scrimp_file =404;");
         text_.close();
-        script();
-        htaccess_check();
+        script("script");
+        script("stream");
     }
 
   private:
     void open(std::string_view purpose) {
-        text_.open("location " + php_location(place_, purpose));
+        text_.open("location " + folder_location(place_, purpose));
         text_.line("root $scrimp_root;");
         text_.line("open_file_cache off;");
         text_.line("gzip_static off;");
-        text_.line("satisfy all;");
-        text_.line(fmt::format("auth_request {};", htaccess_path_));
-        write_as_unavailable(text_, 500, options_.error_page);
-        write_settings_(purpose == "script");
+        write_settings_(purpose == "script" || purpose == "stream");
     }
 
-    /// Chooses the file and the location that serves it. This location itself serves the files
-    /// whose extensions are left to nginx's own table.
+    /// Takes every request, and handles those that name an existing file.
     void search() {
         open("search");
-        text_.line(fmt::format("error_page 418 = {};", php_location(place_, "asset")));
-        text_.line(fmt::format("error_page 419 = {};", php_location(place_, "script")));
-        text_.line(fmt::format("set $scrimp_root {};",
-                               nginx_quoted(place_.values.refer_to_text(options_.folder))));
-        write_set_if(text_, fmt::format("-f $scrimp_root{}/index.php", php_public_folder), "root",
-                     fmt::format("$scrimp_root{}", php_public_folder));
-        write_name_in_folder(text_, prefix_);
-        if (options_.folder == debian_wordpress) {
-            text_.line(R"re(if ($scrimp_name ~ "(?s)^(?<scrimp_rest>/wp-content/.*|)") { })re");
-            write_set_if(text_, fmt::format("-f {}$scrimp_rest", debian_wordpress_data), "root",
-                         debian_wordpress_data);
+        choose_root();
+        text_.line("set $scrimp_file $scrimp_name;");
+        text_.line("set $scrimp_info '';");
+        text_.line("set $scrimp_fallback /index.php;");
+        // Frameworks remove a script's name from the URL, so a guard would not see the real path.
+        text_.open(
+            R"re(if ($scrimp_name ~ "(?s)^(?<scrimp_file>.*?(?i:[.]php))(?<scrimp_info>/.*|)\z|^(?i:/index[.]php)"))re");
+        text_.line("set $scrimp_fallback '';");
+        text_.close();
+        text_.line(fmt::format("error_page 420 = {};", folder_location(place_, "page")));
+        write_line_if(text_, "!-f $scrimp_root$scrimp_file", "return 420;");
+        withhold_private_file();
+        if (has_htaccess_rules(place_)) {
+            text_.line(fmt::format("set $scrimp_kind {};", service::path_kind::file));
+            write_set_if(text_, "$scrimp_info", "kind", service::path_kind::script_with_path);
+            write_htaccess_rules(text_, place_, "$scrimp_name", "$scrimp_file", "$scrimp_kind");
         }
-        find_file();
+        serve_file();
+    }
+
+    /// Sets $scrimp_root and $scrimp_name.
+    void choose_root() {
+        const std::string inner = fmt::format("$scrimp_root{}", service::php_public_folder);
+        text_.line(fmt::format("set $scrimp_root {};", nginx_quoted(web_root_of(place_))));
+        if (access_.root == service::WebRoot::Unknown) {
+            // A build may have removed public/index.php.
+            text_.line(fmt::format("set $scrimp_html {};", inner));
+            for (const char* const index : {"index.php", "index.html"})
+                write_set_if(text_, fmt::format("-f $scrimp_root/{}", index), "html", "");
+            write_set_if(text_, fmt::format("-f {}/index.php", inner), "html", inner);
+            write_set_if(text_, "-d $scrimp_html", "root", "$scrimp_html");
+        }
+        write_name_in_folder(text_, prefix_);
+        if (options_.folder != service::debian_wordpress) return;
+        text_.line(R"re(if ($scrimp_name ~ "(?s)^(?<scrimp_rest>/wp-content/.*|)") { })re");
+        write_set_if(text_, fmt::format("-f {}$scrimp_rest", service::debian_wordpress_data),
+                     "root", service::debian_wordpress_data);
+    }
+
+    /// Handles the other URLs. It tries the folder's index, the script with the URL's name, and the
+    /// nearest index.php.
+    void page() {
+        open("page");
+        find_front_controller();
+        write_htaccess_rules(text_, place_, "$scrimp_name", "$scrimp_stem", "$scrimp_kind");
+        write_line_if(text_, "$scrimp_fallback = ''", "return 404;");
+        write_directory_redirect(text_, place_, {"index.php", "index.html"});
+        // Without the node's rules, this could bypass a guard on the script's own URL.
+        const bool is_planned = place_.options.folders.contains(
+            service::folder_access_key(place_.application, place_.path));
+        text_.line(fmt::format("set $scrimp_file {};", is_planned ? "$scrimp_name.php" : "''"));
+        text_.line("set $scrimp_html '';");
+        text_.open(R"(if ($scrimp_name ~ "/\z"))");
+        text_.line("set $scrimp_file ${scrimp_name}index.php;");
+        text_.line("set $scrimp_html ${scrimp_name}index.html;");
+        text_.close();
+        for (const std::string_view next : {"$scrimp_html", "$scrimp_front"})
+            write_set_if(text_, "!-f $scrimp_root$scrimp_file", "file", next);
+        write_line_if(text_, "!-f $scrimp_root$scrimp_file", "return 404;");
+        withhold_private_file();
+        write_indirect_htaccess_rules(text_, place_, "$scrimp_file");
+        serve_file();
+    }
+
+    /// Sets $scrimp_front to the nearest index.php. Many folders have an empty one against
+    /// listings, so a URL with an extension skips those that have no .htaccess beside them.
+    /// $scrimp_stem is the URL up to its first segment that is not a directory.
+    void find_front_controller() {
+        std::string pattern =
+            R"((?s)^(?:(?=.*[.][^/]*\z)|(?=(?<scrimp_rest>/)))(?=(?<scrimp_stem>/[^/]*|)))";
+        for (int depth = 1; depth <= front_controller_depth_max; ++depth) {
+            pattern += fmt::format(
+                "(?=(?:(?<scrimp_in_{0}>(?:/[^/]+){{{0}}}/)(?<scrimp_next_{0}>[^/]*))?)", depth);
+        }
+        text_.line(fmt::format("if ($scrimp_name ~ \"{}\") {{ }}", pattern));
+        text_.line("set $scrimp_front /index.php;");
+        text_.line("set $scrimp_html .htaccess;");
+        write_set_if(text_, "$scrimp_rest", "html", "index.php");
+        for (int depth = 1; depth <= front_controller_depth_max; ++depth) {
+            const std::string folder = fmt::format("${{scrimp_in_{}}}", depth);
+            text_.line("set $scrimp_file '';");
+            write_set_if(text_, fmt::format("-f $scrimp_root{}$scrimp_html", folder), "file",
+                         folder + "index.php");
+            write_set_if(text_, "-f $scrimp_root$scrimp_file", "front", "$scrimp_file");
+            if (!has_htaccess_rules(place_)) continue;
+            write_set_if(text_, "-d $scrimp_root$scrimp_stem/", "stem",
+                         fmt::format("{}$scrimp_next_{}", folder, depth));
+        }
+        if (!has_htaccess_rules(place_)) return;
+        text_.line(fmt::format("set $scrimp_kind {};", service::path_kind::missing));
+        text_.open("if (-d $scrimp_root$scrimp_name)");
+        text_.line(fmt::format("set $scrimp_kind {};", service::path_kind::directory));
+        text_.line("set $scrimp_stem $scrimp_name;");
+        text_.close();
+    }
+
+    void withhold_private_file() {
         write_line_if(text_,
                       fmt::format(R"($scrimp_file ~* "(?s){}|^(?!.*(?:{}|(?-i:[.]php)\z)).*{}")",
                                   private_file_pattern, web_asset_pattern, php_name_pattern),
                       "return 404;");
-        find_folders();
+    }
+
+    /// Ends the location, which serves the files whose extensions are left to nginx's own table.
+    void serve_file() {
+        text_.line(fmt::format("error_page 418 = {};", folder_location(place_, "asset")));
+        text_.line(
+            fmt::format("error_page 419 = {};", folder_location(place_, "${scrimp_php_location}")));
         write_line_if(text_, R"($scrimp_file ~ "[.]php\z")", "return 419;");
         write_line_if(text_, fmt::format("$scrimp_file ~* \"{}\"", asset_name_pattern()),
                       "return 418;");
@@ -93,46 +181,34 @@ class PhpWriter {
         text_.close();
     }
 
-    /// Sets $scrimp_file to an existing file, and $scrimp_info to the path that follows a script.
-    void find_file() {
-        text_.line("set $scrimp_file $scrimp_name;");
-        text_.line("set $scrimp_info '';");
-        text_.line("set $scrimp_html '';");
-        text_.line("set $scrimp_fallback /index.php;");
-        // Frameworks remove a script's name from the URL, so a guard would not see the real path.
-        text_.open(
-            R"re(if ($scrimp_name ~ "(?s)^(?<scrimp_file>.*?(?i:[.]php))(?<scrimp_info>/.*|)\z|^(?i:/index[.]php)"))re");
-        text_.line("set $scrimp_fallback '';");
-        text_.close();
-        text_.open(R"(if ($scrimp_file ~ "/\z"))");
-        text_.line("set $scrimp_file ${scrimp_name}index.php;");
-        text_.line("set $scrimp_html ${scrimp_name}index.html;");
-        text_.close();
-        write_directory_redirect(text_, place_, {"index.php", "index.html"});
-        for (const std::string_view next : {"$scrimp_html", "$scrimp_fallback"})
-            write_set_if(text_, "!-f $scrimp_root$scrimp_file", "file", next);
-        write_line_if(text_, "!-f $scrimp_root$scrimp_file", "return 404;");
+    /// A slow client must not occupy one of php-fpm's few workers, so nginx takes the response at
+    /// once. It would break off a response that it cannot store, so usual pages fit into memory,
+    /// and nothing is stored while the node reports a full disk.
+    void buffer_responses() {
+        if (const std::string pause = nginx_cache_files(place_.options).pause_file;
+            !pause.empty()) {
+            text_.line(fmt::format("error_page 421 = {};", folder_location(place_, "stream")));
+            write_line_if(text_, "-e " + pause, "return 421;");
+        }
+        text_.line("fastcgi_buffering on;");
+        text_.line("fastcgi_buffer_size 36k;");
+        text_.line("fastcgi_buffers 16 32k;");
+        text_.line("fastcgi_busy_buffers_size 64k;");
+        text_.line("fastcgi_temp_file_write_size 64k;");
+        text_.line("fastcgi_max_temp_file_size 64m;");
+        // These two let an event stream flow that the client has not asked for by its type. Only
+        // HTTP/1.1 with TLS still waits for a full buffer.
+        text_.line("fastcgi_keep_conn on;");
+        text_.line("postpone_output 0;");
     }
 
-    /// Sets $scrimp_in_N to the file's folder at depth N, or to an empty string. $scrimp_deep is
-    /// the file itself if there are further folders. The web root is left out if the file is
-    /// marked.
-    void find_folders() {
-        std::string pattern = R"((?s)^(?=(?<scrimp_in_0>/(?!index[.]php\z)|)))";
-        for (int depth = 1; depth <= htaccess_depth_max; ++depth)
-            pattern += fmt::format("(?=(?<scrimp_in_{0}>/+(?:[^/]+/+){{{0}}}|))", depth);
-        pattern += fmt::format("(?<scrimp_deep>/+(?:[^/]+/+){{{}}}.*|)", htaccess_depth_max + 1);
-        text_.line(fmt::format("if ($scrimp_file ~ \"{}\") {{ }}", pattern));
-        if (place_.options.hold_socket.empty()) return;
-        write_set_if(text_,
-                     fmt::format("-d {}$scrimp_root{}$scrimp_file",
-                                 htaccess_marks_of(place_.options.hold_socket),
-                                 htaccess_mark_scope(prefix_, replaces_htaccess_login(options_))),
-                     "in_0", "");
+    void pass_responses_on() {
+        text_.line("fastcgi_buffering off;");
+        write_proxy_buffers(text_, "fastcgi");
     }
 
-    void script() {
-        open("script");
+    void script(std::string_view purpose) {
+        open(purpose);
         const std::string address = service::php_fpm_address(options_);
         text_.line(
             fmt::format("fastcgi_pass {}{};", address.starts_with('/') ? "unix:" : "", address));
@@ -166,8 +242,7 @@ class PhpWriter {
         text_.line("set $scrimp_destination $http_destination;");
         // PHP needs the length of a body, and a slow upload must not occupy one of its workers.
         text_.line("fastcgi_request_buffering on;");
-        text_.line("fastcgi_buffering off;");
-        write_proxy_buffers(text_, "fastcgi");
+        purpose == "script" ? buffer_responses() : pass_responses_on();
         text_.line("fastcgi_cache off;");
         text_.line("fastcgi_intercept_errors off;");
         write_connecting(text_, "fastcgi", options_);
@@ -176,37 +251,11 @@ class PhpWriter {
         text_.close();
     }
 
-    void htaccess_check() {
-        text_.open("location = " + htaccess_path_);
-        text_.line("internal;");
-        text_.line("root $scrimp_root;");
-        text_.line("open_file_cache off;");
-        text_.line("client_max_body_size 0;");
-        std::string files;
-        for (int depth = 0; depth <= htaccess_depth_max; ++depth)
-            files += fmt::format("$scrimp_in_{}.htaccess ", depth);
-        text_.line(fmt::format("try_files {}$scrimp_deep =204;", files));
-        const std::string& socket = place_.options.hold_socket;
-        text_.line(fmt::format("proxy_pass http://unix:{}:;",
-                               socket.empty() ? "/dev/null" : htaccess_socket_of(socket)));
-        text_.line(fmt::format("proxy_set_header {} $scrimp_root;", htaccess_root_header));
-        text_.line(fmt::format("proxy_set_header {} $scrimp_file;", htaccess_path_header));
-        text_.line(fmt::format("proxy_set_header {} '{}';", htaccess_prefix_header, prefix_));
-        text_.line(fmt::format("proxy_set_header {} {:d};", htaccess_guard_header,
-                               replaces_htaccess_login(options_)));
-        text_.line("proxy_set_header Content-Length '';");
-        text_.line("proxy_pass_request_headers off;");
-        text_.line("proxy_pass_request_body off;");
-        text_.line("proxy_cache off;");
-        text_.line("proxy_read_timeout 10s;");
-        text_.close();
-    }
-
     Text& text_;
     const NginxPlace& place_;
     const service::Options& options_;
+    const service::FolderAccess& access_;
     std::string_view prefix_;
-    std::string htaccess_path_;
     const PhpSettingsWriter& write_settings_;
 };
 
@@ -219,10 +268,8 @@ void write_php_maps(Text& text, const service::RoutingTable& table) {
     if (!std::ranges::any_of(table.routes, has_php)) return;
     write_nginx_variable(text, "scrimp_php_scheme", "");
     text.line("map $scrimp_php_scheme $scrimp_https { https on; }");
-}
-
-void write_php_entry(Text& text, const NginxPlace& place) {
-    write_jump_after_access(text, php_location(place, "search"));
+    text.line(
+        "map $http_accept $scrimp_php_location { default script; ~text/event-stream stream; }");
 }
 
 void write_php_locations(Text& text, const NginxPlace& place,

@@ -3,10 +3,6 @@
 // As for a folder (proxy/nginx/folder.h), the place's own location only checks the guards. A named
 // location then chooses the file: an existing script, an existing static file, or else index.php.
 // Only a file that exists is passed to php-fpm, so /upload.jpg/x.php cannot run the upload.
-//
-// nginx cannot read .htaccess files. It looks for them in the file's folders, and asks the node if
-// it finds one (proxy/generator/htaccess_gate.h). The web root's own file does not apply to its
-// index.php, which handles nearly all pages.
 #pragma once
 
 #include <functional>
@@ -19,15 +15,11 @@ namespace scrimp::proxy {
 /// Writes to the http block what PHP applications need, if the table has one.
 void write_php_maps(Text& text, const service::RoutingTable& table);
 
-/// Writes to the open location of the place, after its guards. An `if` that does not return would
-/// disable these directives.
-void write_php_entry(Text& text, const NginxPlace& place);
-
 /// Writes the site's settings to a location. One that runs scripts also needs the request headers,
 /// the limits and the error pages.
 using PhpSettingsWriter = std::function<void(bool runs_scripts)>;
 
-/// Writes the locations that follow write_php_entry().
+/// Writes the locations that follow write_folder_entry() of htaccess.h.
 void write_php_locations(Text& text, const NginxPlace& place,
                          const PhpSettingsWriter& write_settings);
 

@@ -1,6 +1,7 @@
 #include "proxy/nginx/uploads.h"
 
 #include <algorithm>
+#include <array>
 
 #include <fmt/format.h>
 
@@ -16,6 +17,19 @@ namespace {
 
 /// For all sites and workers together: 32 MB, which a machine with 512 MB can spare.
 constexpr std::size_t large_upload_buffers_max = 32;
+
+struct StoredUploadClass {
+    std::string_view name;
+    std::string_view pattern;  ///< Matches the method, a colon, and the length.
+    int count;
+    int count_with_body_limit;
+};
+
+/// The classes start at 20 MB and at 1 MB. The last one is for bodies of unknown length.
+constexpr std::array<StoredUploadClass, 3> stored_upload_classes{
+    {{"large", ":0*(?:[2-9][0-9]{7}|[1-9][0-9]{8,})$", 2, 8},
+     {"medium", ":0*[1-9][0-9]{6,}$", 64, 64},
+     {"unknown", "^(?:POST|PUT|PATCH):$|:chunked$", 8, 16}}};
 
 }  // namespace
 
@@ -53,6 +67,42 @@ void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit) {
     const std::size_t bytes = large_upload_buffers_max * http2_window_bytes / concurrency_limit;
     if (bytes <= nginx_body_buffer_bytes) return;
     text.line(fmt::format("client_body_buffer_size {};", std::min(bytes, http2_window_bytes)));
+}
+
+bool limits_stored_uploads(const RenderOptions& options, const service::Options& site) {
+    return (runs_php(site) || site.buffer_uploads == true) && !site.concurrency_limit &&
+           !nginx_http(options).limits_connections;
+}
+
+void write_stored_upload_zones(Text& text, const RenderOptions& options,
+                               const service::RoutingTable& table) {
+    if (std::ranges::none_of(table.routes, [&options](const service::Route& route) {
+            return limits_stored_uploads(options, *route.application.options);
+        }))
+        return;
+    write_nginx_variable(text, "scrimp_storing", "");
+    // nginx never decrements the counters of a worker that has crashed, so they end with the day.
+    text.line("map $time_iso8601 $scrimp_day { ~^([^T]+) $1; }");
+    for (const StoredUploadClass& each : stored_upload_classes) {
+        text.open(fmt::format(
+            "map $request_method:$content_length$http_transfer_encoding $scrimp_{}_upload",
+            each.name));
+        text.line(fmt::format("\"~*{}\" $scrimp_day$scrimp_storing;", each.pattern));
+        text.close();
+        text.line(fmt::format("limit_conn_zone $scrimp_{0}_upload zone=scrimp_{0}_uploads:512k;",
+                              each.name));
+    }
+}
+
+void write_storing_site(Text& text, std::string_view site) {
+    text.line(fmt::format("set $scrimp_storing {};", site));
+}
+
+void write_stored_upload_limits(Text& text, const service::Options& site) {
+    for (const StoredUploadClass& each : stored_upload_classes) {
+        text.line(fmt::format("limit_conn scrimp_{}_uploads {};", each.name,
+                              site.body_limit_bytes ? each.count_with_body_limit : each.count));
+    }
 }
 
 }  // namespace scrimp::proxy

@@ -38,4 +38,18 @@ void write_large_upload_buffer(Text& text, const RenderOptions& options, std::st
 /// the number of buffers, so the site's uploads divide a fixed amount of memory.
 void write_divided_upload_buffer(Text& text, std::uint32_t concurrency_limit);
 
+// PHP and `buffer-uploads` save a request's body to the disk first. Limits on the number of such
+// uploads, by their size, keep one site from filling the disk.
+
+/// A site with `concurrency-limit` is bounded by that option instead.
+[[nodiscard]] bool limits_stored_uploads(const RenderOptions& options,
+                                         const service::Options& site);
+/// Writes to the http block.
+void write_stored_upload_zones(Text& text, const RenderOptions& options,
+                               const service::RoutingTable& table);
+/// Selects the counters for the open location. `site` is as in write_counted_site().
+void write_storing_site(Text& text, std::string_view site);
+/// Writes to a location, beside its other limits.
+void write_stored_upload_limits(Text& text, const service::Options& site);
+
 }  // namespace scrimp::proxy

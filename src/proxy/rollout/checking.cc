@@ -82,7 +82,10 @@ class Checking final : public PhaseMachine {
         context_.old_workers = workers;
         if (step_ == Step::ReclaimMemory) return write();
         const Duration waited = now - (context_.worker_wait ? context_.worker_wait->since : now);
-        const WaitingChange change{context_.debounce.removes(), context_.debounce.adds_site(),
+        // A folder with a new .htaccess is closed until the reload.
+        const bool changes_folders = attempt().source.folders != context_.served.source.folders;
+        const WaitingChange change{context_.debounce.removes() || changes_folders,
+                                   context_.debounce.adds_site(),
                                    attempt().source.differs_only_in_bans(context_.served.source)};
         if (must_wait_for(workers, context_.config, change, waited)) return postpone(now);
         context_.worker_wait.reset();

@@ -46,7 +46,8 @@ std::string describe_change(const Source& before, const Attempt& attempt) {
     if (before.table && before.table->bans != after.table->bans) return "bans";
     if (before.table && before.table->local_networks != after.table->local_networks)
         return "the local network changed";
-    return before.certificates != after.certificates ? "certificates" : "";
+    if (before.certificates != after.certificates) return "certificates";
+    return before.folders != after.folders ? "a served folder changed" : "";
 }
 
 /// Null if the attempt needs a reload. A patch needs a table that the proxy has confirmed: after a
@@ -58,6 +59,7 @@ std::unique_ptr<Patch> plan_patch(const Context& context) {
     // The proxy reads certificate files only when it loads a configuration.
     const bool changes_only_routes = !attempt.is_pin() &&
                                      served.source.certificates == attempt.source.certificates &&
+                                     served.source.folders == attempt.source.folders &&
                                      served.source.closed == attempt.source.closed;
     const bool can_patch = context.generator.patch != nullptr && context.can_ask() &&
                            !context.config.runtime_socket.empty();
@@ -115,6 +117,7 @@ struct Rollout::State {
     std::uint32_t request_capacity = context.config.options.request_capacity;
     CaDirectory ca_directory{};
     std::vector<Endpoint> relayed{};
+    service::Shared<service::FolderAccessMap> folders{};
     std::vector<Endpoint> container_endpoints{};  ///< Those of `table`.
     std::optional<std::string> printed{};         ///< Fingerprint of the last PrintText.
     std::uint64_t begun_revision = 0;             ///< Of the last table whose rollout began.
@@ -207,6 +210,8 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     source.certificates = options.certificates;
     options.foreign = foreign;
     options.relayed = relayed;
+    options.folders = *folders;
+    source.folders = folders;
     options.foreign_ports = foreign_ports;
     options.request_capacity = request_capacity;
     options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
@@ -387,6 +392,10 @@ void Rollout::set_request_capacity(std::uint32_t capacity) {
 
 void Rollout::set_ca_directory(CaDirectory directory) {
     state_->ca_directory = std::move(directory);
+}
+
+void Rollout::set_folders(service::FolderAccessMap folders) {
+    state_->folders = service::Shared(std::move(folders));
 }
 
 void Rollout::set_relayed(std::vector<Endpoint> upstreams) {

@@ -159,6 +159,8 @@ class Rollout {
     void set_ca_directory(CaDirectory directory);
     /// Sets RenderOptions::relayed for the next rollout.
     void set_relayed(std::vector<Endpoint> upstreams);
+    /// Sets RenderOptions::folders for the next rollout.
+    void set_folders(service::FolderAccessMap folders);
     /// Sets RenderOptions::container_endpoints for the next table.
     void set_container_endpoints(std::vector<Endpoint> endpoints);
     /// These counts decide whether a reload is announced, and choose

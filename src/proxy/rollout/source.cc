@@ -54,7 +54,8 @@ bool Source::differs_only_in_bans(const Source& other) const {
     const auto is_equal = [](const service::Route* a, const service::Route* b) { return *a == *b; };
     return table && other.table && table->bans != other.table->bans &&
            table->local_networks == other.table->local_networks && closed == other.closed &&
-           certificates == other.certificates && std::ranges::equal(routes, other.routes, is_equal);
+           certificates == other.certificates && folders == other.folders &&
+           std::ranges::equal(routes, other.routes, is_equal);
 }
 
 Routes Source::added_since(const Source& before, std::size_t from) const {

@@ -27,6 +27,7 @@ struct Source {
     Routes routes;                                       ///< They point into `table`.
     std::vector<service::Application> closed;            ///< Claimed sites without a route here.
     std::shared_ptr<const Certificates> certificates;
+    service::Shared<service::FolderAccessMap> folders{};
 };
 
 }  // namespace scrimp::proxy::rollout

@@ -130,20 +130,26 @@ bool is_bound_to(nlmsghdr* header, const std::string& path, std::optional<std::u
     return false;
 }
 
-/// Returns the inode of the socket at the other end, or 0.
-std::uint32_t unix_peer_in(nlmsghdr* header) {
+/// Returns the first number of the attribute, or 0.
+std::uint32_t unix_attribute_in(nlmsghdr* header, unsigned type) {
     auto* attribute =
         reinterpret_cast<rtattr*>(static_cast<unix_diag_msg*>(NLMSG_DATA(header)) + 1);
     auto left = static_cast<unsigned>(header->nlmsg_len - NLMSG_LENGTH(sizeof(unix_diag_msg)));
     for (; RTA_OK(attribute, left); attribute = RTA_NEXT(attribute, left)) {
-        if (attribute->rta_type == UNIX_DIAG_PEER)
+        if (attribute->rta_type == type)
             return *static_cast<const std::uint32_t*>(RTA_DATA(attribute));
     }
     return 0;
 }
 
-/// Returns unix_peer_in() each socket that is bound to `path` and has this state.
-Result<std::vector<std::uint32_t>> unix_peers(const std::string& path, unsigned state) {
+/// Returns the inode of the socket at the other end, or 0.
+std::uint32_t unix_peer_in(nlmsghdr* header) {
+    return unix_attribute_in(header, UNIX_DIAG_PEER);
+}
+
+/// Returns what `read` finds in each socket that is bound to `path` and has this state.
+Result<std::vector<std::uint32_t>> unix_peers(const std::string& path, unsigned state,
+                                              std::uint32_t (*read)(nlmsghdr*) = unix_peer_in) {
     struct {
         nlmsghdr header{};
         unix_diag_req body{};
@@ -152,13 +158,13 @@ Result<std::vector<std::uint32_t>> unix_peers(const std::string& path, unsigned 
     request.header.nlmsg_len = sizeof request;
     request.body.sdiag_family = AF_UNIX;
     request.body.udiag_states = 1U << state;
-    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS | UDIAG_SHOW_PEER;
+    request.body.udiag_show = UDIAG_SHOW_NAME | UDIAG_SHOW_VFS | UDIAG_SHOW_PEER | UDIAG_SHOW_RQLEN;
     struct stat file{};
     std::optional<std::uint32_t> inode;
     if (stat(path.c_str(), &file) == 0) inode = static_cast<std::uint32_t>(file.st_ino);
     std::vector<std::uint32_t> peers;
     const auto take = [&](nlmsghdr* header) {
-        if (is_bound_to(header, path, inode)) peers.push_back(unix_peer_in(header));
+        if (is_bound_to(header, path, inode)) peers.push_back(read(header));
     };
     return for_each_socket(Socket(), request, take).map([&peers] { return std::move(peers); });
 }
@@ -381,6 +387,18 @@ Result<std::set<std::uint16_t>> connected_ports() {
         if (!listed) return tl::unexpected(listed.error());
     }
     return ports;
+}
+
+std::vector<std::uint32_t> connections_before_backlog(const std::string& path) {
+    const auto backlogs = unix_peers(path, TCP_LISTEN, [](nlmsghdr* header) {
+        return unix_attribute_in(header, UNIX_DIAG_RQLEN);
+    });
+    if (!backlogs || std::ranges::count(*backlogs, 0U) == std::ssize(*backlogs)) return {};
+    auto inodes = unix_peers(path, TCP_ESTABLISHED, [](nlmsghdr* header) -> std::uint32_t {
+                      return static_cast<unix_diag_msg*>(NLMSG_DATA(header))->udiag_ino;
+                  }).value_or(std::vector<std::uint32_t>());
+    std::ranges::sort(inodes);
+    return inodes;
 }
 
 bool has_unix_listener(const std::string& path) {

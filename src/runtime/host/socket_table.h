@@ -74,6 +74,9 @@ struct OutgoingConnection {
 /// Whether a process is known to listen on the Unix socket at `path`. One in another network
 /// namespace is found only if this process may connect to it.
 [[nodiscard]] bool has_unix_listener(const std::string& path);
+/// Returns the sorted inodes of the connections that the listener at `path` has accepted, if
+/// further ones are waiting to be accepted.
+[[nodiscard]] std::vector<std::uint32_t> connections_before_backlog(const std::string& path);
 
 /// Closes this machine's connections to a host that no longer answers, and returns their number.
 ///

@@ -165,6 +165,8 @@ static std::optional<std::string> local_path_conflict(const Application& applica
     const Options& options = *application.options;
     if (options.spa == true && options.folder.empty())
         return "spa: applies only to a site that serves a folder";
+    if (!options.publish.empty() && options.folder.empty())
+        return "publish: applies only to a site that serves a folder";
     if (runs_php(options) && (options.folder.empty() || options.spa == true))
         return "php: needs the application's folder as its target, and cannot be combined with spa";
     if (local_path(options).empty()) return std::nullopt;

@@ -387,6 +387,10 @@ inline constexpr std::tuple option_rows = {
     OptionRow{option_key::tls, &Options::tls, codec::flag, option_role::essential, Since{10},
               Applies(OptionScope::Site, Protocols::All, Announced::Always, Directives::Shared),
               Shown::All, "[terminate TLS](tcp-udp.md#add-tls) for a TCP site", "false"},
+    OptionRow{
+        option_key::publish, &Options::publish, codec::paths, option_role::tuning, Since{10},
+        Applies(OptionScope::Target, Protocols::Http, Announced::UnlessLocal, Directives::Own),
+        Shown::All, "[consent](requests.md#htaccess-files) to serve closed parts of the folder"},
 };
 
 /// Calls `visit` with each row, in order.

@@ -182,6 +182,8 @@ struct Options {
     std::optional<bool> php{};  ///< The folder contains a PHP application.
     std::string php_fpm{};      ///< An absolute path or IP:PORT. It implies `php`.
     std::optional<bool> tls{};  ///< The balancer terminates TLS for a TCP application.
+    /// The owner's consent: "/" for the folder as a whole, or the paths of .htaccess files in it.
+    std::vector<std::string> publish{};
     friend auto operator<=>(const Options&, const Options&) = default;
 };
 
@@ -287,9 +289,10 @@ inline constexpr std::string_view bots = "bots";
 inline constexpr std::string_view php = "php";
 inline constexpr std::string_view php_fpm = "php-fpm";
 inline constexpr std::string_view tls = "tls";
+inline constexpr std::string_view publish = "publish";
 /// These say where one backend has the application.
 inline constexpr std::array of_one_backend{application_host, folder, application_socket, php,
-                                           php_fpm};
+                                           php_fpm,          publish};
 }  // namespace option_key
 
 }  // namespace scrimp::service

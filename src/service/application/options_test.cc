@@ -83,7 +83,7 @@ TEST(Options, are_written_as_they_are_read) {
         R"(,"cache":true,"cache-lifetime":"10s")"
         R"(,"auth-check":"/admin","shared-data":true)"
         R"(,"share":["gran:0123456789abcdef0123456789abcdef:1800000000"],"bots":"block")"
-        R"(,"php":true,"php-fpm":"127.0.0.1:9000","tls":true)";
+        R"(,"php":true,"php-fpm":"127.0.0.1:9000","tls":true,"publish":["/a/.htaccess"])";
     const auto options = parse_options(object_of(with_paths));
     ASSERT_TRUE(options) << options.error().message;
     EXPECT_EQ(render_options(*options), with_paths);

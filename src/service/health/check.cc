@@ -107,6 +107,7 @@ std::string check_request(const Check& check, const Endpoint& to) {
             return "";
         case CheckKind::Http: {
             if (!check.script.empty()) return fastcgi_request(check);
+            if (!check.php_fpm.empty()) return fastcgi_ping();
             std::string request =
                 "GET " + check.path + " HTTP/1.1\r\nHost: " + authority_of(check, to) + "\r\n";
             for (const CheckHeader& header : headers_of(check)) {
@@ -128,6 +129,8 @@ std::optional<CheckOutcome> judge_check_answer(const Check& check, std::string_v
     std::optional<CheckOutcome> outcome;
     if (check.kind != CheckKind::Http) {
         outcome = judge_grpc_health(received);
+    } else if (check.script.empty() && !check.php_fpm.empty()) {
+        if (!received.empty()) outcome = {.well = true};
     } else if (check.script.empty()) {
         outcome = judge_http(check, received);
         if (outcome) outcome->has_early_hints = received.starts_with("HTTP/1.1 103");

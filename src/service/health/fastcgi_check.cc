@@ -65,6 +65,10 @@ std::string fastcgi_request(const Check& check) {
     return records;
 }
 
+std::string fastcgi_ping() {
+    return {"\1\x09\0\0\0\0\0\0", fastcgi_header_bytes};  // FCGI_GET_VALUES, without a name.
+}
+
 std::string cgi_variable(std::string_view header) {
     std::string name = "HTTP_";
     for (const char c : header) name += c == '-' ? '_' : static_cast<char>(std::toupper(c));

@@ -20,6 +20,9 @@ inline constexpr std::string_view php_fpm_is_stopped = "php-fpm is not running a
 /// `check.path`.
 [[nodiscard]] std::string fastcgi_request(const Check& check);
 
+/// Returns a record to which one of php-fpm's workers responds without running a script.
+[[nodiscard]] std::string fastcgi_ping();
+
 /// Returns the CGI variable of a request header, such as HTTP_USER_AGENT.
 [[nodiscard]] std::string cgi_variable(std::string_view header);
 

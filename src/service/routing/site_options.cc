@@ -28,6 +28,7 @@ void take_local_path(Application& routed, const RouteGroup& group) {
     options.application_socket = has_one ? local->application->options->application_socket : "";
     options.php = has_one ? local->application->options->php : std::nullopt;
     options.php_fpm = has_one ? local->application->options->php_fpm : "";
+    options.publish = has_one ? local->application->options->publish : std::vector<std::string>();
     options.folder_prefix.clear();
     if (has_one) inherit_folder_prefix(options, *local->application->options);
     if (has_one && !options.spa) options.spa = local->application->options->spa;

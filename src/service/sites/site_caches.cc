@@ -21,6 +21,7 @@ Application record_key(Application application) {
     options.folder_prefix.clear();
     options.php.reset();
     options.php_fpm.clear();
+    options.publish.clear();
     options.has_guarded_path = false;
     application.options = SharedOptions(std::move(options));
     application.application_port = discard_port;

@@ -1,19 +1,33 @@
-#include "service/files/htaccess.h"
+#include "service/folders/htaccess.h"
 
+#include <algorithm>
 #include <random>
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
 #include <gtest/gtest.h>
+
+#include "service/folders/pcre.h"
 
 namespace scrimp::service {
 namespace {
 
+HtaccessRules compile_test_files(const HtaccessTexts& texts, FolderSite site = {}) {
+    site.host = "shop.example";
+    return compile_htaccess(texts, site, "/srv/app",
+                            [](const std::string& path) { return path.starts_with("/data"); });
+}
+
+bool denies_path(const HtaccessRules& rules, const std::string& path,
+                 std::string_view kind = path_kind::file, const std::string& method = "GET") {
+    return rules.denies(request_text(path, "/srv/app" + path, kind, method + " " + path));
+}
+
 /// `outer` is in the web root, and `inner` in /data/.
 bool htaccess_denies(const std::string& inner, const std::string& name = "a.txt",
                      const std::string& outer = "") {
-    const std::vector<Htaccess> files{{"/", outer}, {"/data/", inner}};
-    return denying_htaccess(files, {"/srv/app", "/data/" + name, ""}) != nullptr;
+    return denies_path(compile_test_files({{"/", outer}, {"/data/", inner}}), "/data/" + name);
 }
 
 TEST(HtaccessRules, deny_in_every_usual_spelling) {
@@ -97,6 +111,7 @@ RewriteRule \.(jpe?g|php)$ - [F])",
         for (const char* name : {"a.jpg", "index.php"})
             EXPECT_FALSE(htaccess_denies("", name, text)) << text;
     }
+    EXPECT_TRUE(htaccess_denies("", "index.php", "RewriteRule ^data/ index.php [L]"));
     for (const char* text :
          {"RewriteRule ^data/(.*) index.php [L]", "RewriteRule ^data/ - [F]",
           "RewriteRule ^data/(.*) /login?next=$1 [R]", "RewriteRule ^data/(.*) /gone/$1 [R]",
@@ -106,13 +121,14 @@ RewriteRule \.(jpe?g|php)$ - [F])",
 
 TEST(HtaccessRules, let_a_guard_replace_only_a_login_for_the_whole_site) {
     const auto denies = [](const std::string& outer, const std::string& inner = "") {
-        const std::vector<Htaccess> files{{"/", outer}, {"/data/", inner}};
-        return denying_htaccess(files, {"/srv/app", "/data/a.txt", "", true}) != nullptr;
+        const FolderSite site{.guarded = {""}, .passed = {""}};
+        return denies_path(compile_test_files({{"/", outer}, {"/data/", inner}}, site),
+                           "/data/a.txt");
     };
     EXPECT_FALSE(denies("Require valid-user"));
     EXPECT_TRUE(denies("Require valid-user", "Require valid-user"));
-    EXPECT_TRUE(denies("Require valid-user\n<Files *.txt>\nRequire all denied"));
-    EXPECT_TRUE(denies("Require all denied\n<Files index.php>\nRequire all granted"));
+    EXPECT_TRUE(denies("Require valid-user\n<Files *.txt>\nRequire all denied\n</Files>"));
+    EXPECT_TRUE(denies("Require all denied\n<Files index.php>\nRequire all granted\n</Files>"));
 }
 
 TEST(HtaccessRules, deny_a_script_whose_handler_is_turned_off) {
@@ -126,18 +142,116 @@ TEST(HtaccessRules, deny_a_script_whose_handler_is_turned_off) {
 TEST(HtaccessRules, of_an_inner_folder_replace_the_outer_ones_but_not_their_files_sections) {
     EXPECT_TRUE(htaccess_denies("Options -Indexes", "a.txt", "Require all denied"));
     EXPECT_FALSE(htaccess_denies("Require all granted", "a.txt", "Require all denied"));
-    EXPECT_TRUE(htaccess_denies("Require all granted", "a.txt", "<Files *.txt>\nRequire local"));
+    EXPECT_TRUE(
+        htaccess_denies("Require all granted", "a.txt", "<Files *.txt>\nRequire local\n</Files>"));
     EXPECT_TRUE(htaccess_denies("", "a.txt", "RewriteRule ^data/ - [F]"));
     EXPECT_FALSE(htaccess_denies("RewriteEngine On", "a.txt", "RewriteRule ^data/ - [F]"));
 }
 
 TEST(HtaccessRules, never_allow_by_a_section_that_may_not_apply) {
-    for (const std::string tag : {"<FilesMatch (?<=a)txt>", "<If \"%{REMOTE_ADDR} == '::1'\">"})
-        EXPECT_TRUE(htaccess_denies("Require all denied\n" + tag + "\nRequire all granted"));
+    for (const char* test : {"%{TIME_HOUR} -lt 9", "%{REMOTE_ADDR} == '::1'"}) {
+        EXPECT_TRUE(htaccess_denies(
+            fmt::format("Require all denied\n<If \"{}\">\nRequire all granted\n</If>", test)));
+    }
 }
 
-TEST(HtaccessRules, match_without_backtracking) {
-    EXPECT_FALSE(htaccess_denies("RewriteRule ^(a*)*b - [F]", std::string(250, 'a')));
+TEST(HtaccessRules, deny_if_a_pattern_needs_too_many_steps) {
+    EXPECT_TRUE(htaccess_denies("RewriteRule ^(a*)*[bc] - [F]", std::string(250, 'a')));
+}
+
+TEST(HtaccessRules, close_a_folder_whose_file_is_malformed_and_name_the_line) {
+    for (const char* text :
+         {"Deny\u00a0from\u00a0all", "Order deny,allow Deny from all", "\"Deny from all\" ",
+          "deny all;", "Requre all denied", "</Files>", "<Files a", "Require not ip 192.0.2.1",
+          "RewriteRule ( - [F]", "<Directory /srv>\n</Directory>"}) {
+        const HtaccessTexts texts{{"/data/", std::string("# A remark\n") + text}};
+        const HtaccessRules rules = compile_test_files(texts);
+        EXPECT_TRUE(denies_path(rules, "/data/a.txt")) << text;
+        EXPECT_FALSE(denies_path(rules, "/database.txt")) << text;
+        EXPECT_TRUE(rules.notices.contains({"/data/", HtaccessNotice::Kind::Malformed, 2})) << text;
+        const HtaccessRules opened = compile_test_files(texts, {.publish = {"/data/.htaccess"}});
+        EXPECT_FALSE(denies_path(opened, "/data/a.txt")) << text;
+        EXPECT_TRUE(opened.notices.empty()) << text;
+    }
+}
+
+TEST(HtaccessRules, name_the_path_whose_guard_replaces_a_login) {
+    for (const auto& [text, path] :
+         {std::pair("<Files login.php>\nRequire valid-user\n</Files>", "/login.php"),
+          {"RewriteCond %{REMOTE_ADDR} !^10[.]\nRewriteRule ^backup - [F]", "/backup"}}) {
+        const HtaccessTexts texts{{"/", std::string(text) + "\nRedirectMatch 403 secret"}};
+        EXPECT_EQ(std::ranges::count(compile_test_files(texts).notices, std::string(path) + "/",
+                                     &HtaccessNotice::guard_path),
+                  1);
+        EXPECT_TRUE(
+            denies_path(compile_test_files(texts, {.guarded = {""}, .passed = {""}}), path));
+        EXPECT_TRUE(denies_path(compile_test_files(texts, {.guarded = {path}}), path));
+        for (const FolderSite& site : {FolderSite{.guarded = {path}, .passed = {path}},
+                                       FolderSite{.publish = {"/.htaccess"}}}) {
+            const HtaccessRules rules = compile_test_files(texts, site);
+            EXPECT_FALSE(denies_path(rules, path));
+            EXPECT_TRUE(denies_path(rules, std::string(path) + "/secret"));
+        }
+    }
+}
+
+TEST(HtaccessRules, keep_the_denials_of_single_files_in_spite_of_a_guard_or_consent) {
+    const HtaccessTexts texts{{"/data/",
+                               "<If \"! -R '10.0.0.0/8'\">\nRequire all denied\n</If>\n"
+                               "<Files *.php>\nDeny from all\n</Files>"}};
+    EXPECT_TRUE(denies_path(compile_test_files(texts), "/data/a.txt"));
+    for (const FolderSite& site : {FolderSite{.guarded = {"/data"}, .passed = {"/data"}},
+                                   FolderSite{.publish = {"/data/.htaccess"}}}) {
+        EXPECT_FALSE(denies_path(compile_test_files(texts, site), "/data/a.txt"));
+        EXPECT_TRUE(denies_path(compile_test_files(texts, site), "/data/a.php"));
+    }
+}
+
+TEST(HtaccessRules, apply_a_limit_for_get_to_every_method) {
+    const auto denies = [](const char* text, const char* method) {
+        return denies_path(compile_test_files({{"/", text}}), "/a.php", path_kind::file, method);
+    };
+    EXPECT_TRUE(denies("<Limit GET>\nRequire valid-user\n</Limit>", "PUT"));
+    EXPECT_TRUE(denies("<LimitExcept POST>\nRequire all denied\n</LimitExcept>", "GET"));
+    EXPECT_FALSE(denies("<LimitExcept POST>\nRequire all denied\n</LimitExcept>", "POST"));
+    EXPECT_FALSE(
+        denies("<Limit GET>\nOrder allow,deny\nAllow from all\nDeny from ::2\n</Limit>", "PUT"));
+}
+
+TEST(HtaccessRules, do_not_grow_with_long_lists) {
+    std::string text = "RewriteEngine On\n";
+    for (int i = 0; i < 1000; ++i) {
+        text += fmt::format(
+            "Redirect 301 /old-{0} /new\nRewriteRule ^post-{0}/?$ /new [R=301,L]\n"
+            "Deny from 10.0.{1}.1\nRewriteCond %{{HTTP_USER_AGENT}} bot{0}\n"
+            "RewriteRule . - [F]\nRedirect 410 /gone-{0}\n",
+            i, i % 256);
+    }
+    const HtaccessRules rules = compile_test_files({{"/", text + "Redirect /data/ /new"}});
+    ASSERT_EQ(rules.rules.size(), 1U);
+    EXPECT_LT(rules.rules.front().pattern.size(), 100U);
+    EXPECT_TRUE(denies_path(rules, "/data/a.txt"));
+}
+
+TEST(HtaccessPatterns, match_within_a_line_as_they_do_alone) {
+    const std::vector<std::string> atoms{
+        "a", "B",    "/",   ".",   "\\.",  "^",   "$",     "|",   "(",   ")",     "*",     "?",
+        "+", "[^a]", "\\s", "\\W", "(?i)", "(?!", "(?<n>", "\\z", "{2}", "[]a-]", "\\x0a", "\xE9"};
+    std::mt19937 random(131);
+    int compared = 0;
+    for (int round = 0; round < 20'000; ++round) {
+        std::string pattern;
+        std::string subject = "/";
+        for (auto i = random() % 6; i > 0; --i) pattern += atoms[random() % atoms.size()];
+        for (auto i = random() % 5; i > 0; --i) subject += "ab/. \xE9"[random() % 6];
+        const RequestTest test = line_matches(RequestLine::Url, pattern, false, "/in");
+        if (!test.is_exact()) continue;
+        ++compared;
+        ASSERT_EQ(test.matches(request_text("/in" + subject, "/aB", "f", "GET /")),
+                  pcre_matches(pattern, subject))
+            << pattern << " on " << subject;
+    }
+    EXPECT_GT(compared, 5000);
 }
 
 TEST(HtaccessRules, keep_a_first_denial_whatever_follows_without_a_grant) {
@@ -161,12 +275,12 @@ TEST(HtaccessRules, keep_a_first_denial_whatever_follows_without_a_grant) {
                                          "-f",
                                          "=",
                                          " ",
-                                         " ",
                                          "\n",
                                          "\n",
                                          "RewriteRule",
                                          "RewriteCond",
                                          "[S=9,L]",
+                                         "[F]",
                                          "Redirect",
                                          "403",
                                          "%{REQUEST_URI}",
@@ -174,6 +288,8 @@ TEST(HtaccessRules, keep_a_first_denial_whatever_follows_without_a_grant) {
                                          "Allow",
                                          "Require",
                                          "all",
+                                         "(?<x>",
+                                         ";}",
                                          "\xFF"};
     std::mt19937 random(120);
     for (int round = 0; round < 3000; ++round) {
@@ -181,6 +297,9 @@ TEST(HtaccessRules, keep_a_first_denial_whatever_follows_without_a_grant) {
         for (int i = 0; i < 40; ++i)
             text += words[random() % words.size()] + (i % 2 == 0 ? " " : "");
         ASSERT_TRUE(htaccess_denies(text)) << text;
+        for (const AccessRule& rule :
+             compile_test_files({{"/", text.substr(19)}}, {.publish = {"/.htaccess"}}).rules)
+            ASSERT_TRUE(is_safe_access_pattern(rule.pattern)) << text;
     }
 }
 
