@@ -55,6 +55,8 @@ if systemctl is-active --quiet scrimplb && ! scrimplb validate /etc/scrimplb/scr
         "Correct the file before the next reboot, then run: systemctl try-restart 'scrimplb*.service'" >&2
     exit 1
 fi
+# The warnings name each folder that the new version closes, and how to keep it open.
+scrimplb validate /etc/scrimplb/scrimp.json 2>/dev/null | sed -n 's/^warning:/scrimplb: &/p' >&2
 systemctl try-restart scrimplb-containers || :
 if systemctl is-active --quiet scrimplb; then
     # A node that stops in order would take its applications out of service.

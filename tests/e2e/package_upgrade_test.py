@@ -1,5 +1,6 @@
 """Under real systemd, an upgrade of the package replaces the node without draining its sites."""
 
+import re
 import unittest
 
 from harness.booted import PACKAGES, BootedCase, debian_image
@@ -55,13 +56,26 @@ class Upgrade(BootedCase):
             "application-port": {HOME.port}}}""")
         machine.run(f"scrimplb serve http://{HOME.domain} {HOME.port}")
 
+        machine.run("mkdir -p /srv/www/family; cd /srv/www; touch index.html family/index.html;"
+                    "echo 'Options -Indexes' >.htaccess;"
+                    "echo 'Require valid-user' >family/.htaccess;"
+                    "scrimplb serve http://www.example.com /srv/www")
+
+        def folder_statuses():
+            return [run("curl", "-so/dev/null", "-w%{http_code}", "--connect-to",
+                        f"::{machine.address}", f"http://www.example.com{path}")
+                    for path in ("/", "/family/")]
+
         def statuses():
             return [run("curl", "-so/dev/null", "-w%{http_code}", "--interface", source,
                         "--connect-to", f"::{machine.address}", "http://office.example.com/")
                     for source in (OFFICE, VISITOR)]
 
-        machine.install(self.packages, "scrimplb", f"scrimplb-{ENGINE}")
+        output = machine.install(self.packages, "scrimplb", f"scrimplb-{ENGINE}")
         wait_until(lambda: statuses() == ["200", "403"], PATIENCE, "only the office is allowed")
+        self.assertEqual(folder_statuses(), ["200", "403"])
+        machine.run(re.search("family/.htaccess, line 1.*`(scrimplb .* publish .*)`", output)[1])
+        wait_until(lambda: folder_statuses() == ["200", "200"], PATIENCE, "the folder is open")
         self.assertEqual(machine.show("scrimplb", "LimitNOFILESoft"), "16384")
         self.assert_served(machine)
 

@@ -117,12 +117,12 @@ class SystemdMachine(ProcessMachine):
     def free_disk(self) -> None:
         run("mount", "-o", f"remount,size={self._megabytes}m", self._disk)
 
-    def install(self, folder: pathlib.Path, *packages: str) -> None:
-        """Installs or upgrades the named packages from the .deb files in `folder`."""
+    def install(self, folder: pathlib.Path, *packages: str) -> str:
+        """Installs or upgrades the named packages from `folder`, and returns dpkg's output."""
         for package in packages:
             deb, = folder.glob(f"{package}_*.deb")
             shutil.copy(deb, self.file("/srv"))
-        self.run("dpkg --force-confold --install /srv/*.deb; rm /srv/*.deb")
+        return self.run("dpkg --force-confold --install /srv/*.deb 2>&1; rm /srv/*.deb")
 
     def show(self, unit: str, name: str) -> str:
         """Returns a property of a unit, such as MainPID."""
