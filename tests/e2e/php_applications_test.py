@@ -1,5 +1,6 @@
 """Debian's WordPress, DokuWiki and PostfixAdmin, each installed in Chromium after one `serve`. They
-run with our packages and Debian's php-fpm under systemd.
+run with our packages and Debian's php-fpm under systemd. The node is stopped during the logins and
+uploads of the first two.
 
 If SCRIMP_SCREENSHOTS names a folder, the tests save pictures of the pages there."""
 
@@ -87,6 +88,7 @@ class Applications(BootedCase):
                     admin_password=PASSWORD, admin_email="owner@scrimp.test")
         self.assertEqual(self.lb.run("mariadb -Ne \"select option_value from blog.wp_options "
                                      "where option_name = 'siteurl'\""), f"https://{self.domain}")
+        self.lb.run("systemctl stop scrimplb")
         self.open("/wp-admin")
         self.submit("#wp-submit", "Dashboard", log="owner", pwd=PASSWORD)
         self.open("/wp-admin/options-permalink.php")
@@ -107,6 +109,7 @@ class Applications(BootedCase):
                           for each in ("readme.txt", "akismet.php", "_inc/akismet.css")],
                          ["403", "403", "200"])
 
+        self.lb.run("systemctl start scrimplb")
         self.lb.run("systemctl stop 'php*-fpm.service'")
         wait_until(lambda: "php-fpm is not running" in self.lb.try_run("scrimplb status").stdout,
                    90, "status names php-fpm", 1)
@@ -129,6 +132,7 @@ class Applications(BootedCase):
             "d[title]": "Wiki", "d[superuser]": "owner", "d[fullname]": "Owner",
             "d[email]": "owner@scrimp.test", "d[password]": PASSWORD, "d[confirm]": PASSWORD})
         self.lb.run("""echo '$conf["userewrite"] = 2;' >>/srv/wiki/conf/local.php""")
+        self.lb.run("systemctl stop scrimplb")
         self.open("/doku.php/hill?do=login")
         self.submit("#dw__login button", "Logged in as", u="owner", p=PASSWORD)
         self.open("/lib/exe/mediamanager.php")
@@ -144,6 +148,7 @@ class Applications(BootedCase):
         self.lb.run("cd /srv/wiki; ls " + " ".join(each[1:] for each in private))
         self.assertEqual({self.status_of(each) for each in private}, {"403"})
 
+        self.lb.run("systemctl start scrimplb")
         self.serve("packaged", "/usr/share/dokuwiki")
         self.open("/")
         self.browser.wait_text("Debian DokuWiki")

@@ -21,9 +21,12 @@ from one_machine_test import OTHER, USAGE, OneMachine
 SCRIPT = """<?php // SOURCE
 if (isset($_GET['status'])) http_response_code((int) $_GET['status']);
 if (isset($_GET['public'])) header('Cache-Control: max-age=3600');
+if (isset($_GET['large'])) exit(str_repeat('x', 8000000));
+if (isset($_GET['hang'])) while (!file_exists(__DIR__ . '/go')) { usleep(10000); clearstatcache(); }
 if (isset($_GET['stream'])) {
+    header($_GET['stream']);
     while (ob_get_level()) ob_end_flush();
-    echo "first\\n"; flush();
+    echo "data: first\\n"; flush();
     while (!file_exists(__DIR__ . '/go')) { usleep(10000); clearstatcache(); }
     exit("last\\n");
 }
@@ -80,13 +83,16 @@ class PhpCase(OneMachine):
 
 class Requests(PhpCase):
     def test_each_url_reaches_its_file(self):
-        self.build("api.php", "blog/index.php", "docs/index.html", "a.mjs", "a.zip", "x.jpg")
+        self.build("api.php", "blog/index.php", "docs/index.html", "a.mjs", "a.zip", "x.jpg",
+                   "img/index.php")
         for domain, prefix in ((WEB, ""), (OTHER, "/wiki")):
             self.serve(site=domain + prefix)
             for url, script, info in (
                     ("/", "/index.php", None), ("/2027/hello/?a=1", "/index.php", None),
                     ("/api.php/v1/x.php", "/api.php", "/v1/x.php"),
-                    ("/wiki/.NET", "/index.php", None),
+                    ("/wiki/.NET", "/index.php", None), ("/api", "/api.php", None),
+                    ("/blog/2027/hello", "/blog/index.php", None),
+                    ("/img/gone.png", "/index.php", None),
                     ("/blog/", "/blog/index.php", None), ("/index.php/.a", "/index.php", "/.a")):
                 seen = self.seen(prefix + url, domain)
                 self.assertEqual(
@@ -136,14 +142,38 @@ class Requests(PhpCase):
             self.assertEqual(seen["file"], 20_000_000, flags)
         unknown_length = subprocess.check_output(self.curl("/a", "-T-"), input=bytes(70_000))
         self.assertEqual(json.loads(unknown_length)["body"], 70_000)
-        with subprocess.Popen(self.curl("/?stream", "--no-buffer", "--compressed"),
-                              stdout=subprocess.PIPE) as stream:
-            self.assertEqual(stream.stdout.readline(), b"first\n")
-            self.build("go")
-            self.assertEqual(stream.stdout.read(), b"last\n")
+        events = "Content-Type:text/event-stream"
+        for header, *flags in ((events, "--http2"), ("X-Accel-Buffering:no", "--http1.1"),
+                               (events, "--http1.1", "-HAccept: text/event-stream")):
+            command = self.curl(f"/?stream={header}", *flags, "--no-buffer", "--compressed")
+            with subprocess.Popen(command, stdout=subprocess.PIPE) as stream:
+                self.assertEqual(stream.stdout.readline(), b"data: first\n", command)
+                self.build("go")
+                self.assertEqual(stream.stdout.read(), b"last\n")
+            os.remove(f"{self.root}/go")
         self.expect(413, "/", method="POST", headers={"Content-Length": str(101 << 20)})
         self.change("set", WEB, "body-limit", "1k")
         self.expect(413, "/", method="POST", body=bytes(2000))
+
+    def begin(self, head, domain=WEB):
+        connection = self.enterContext(self.lb.connect())
+        connection.sendall(f"{head}\r\nHost: {domain}\r\n\r\n".encode())
+        return connection
+
+    def test_slow_visitors_take_neither_the_workers_nor_the_disk(self):
+        self.serve()
+        self.change("serve", OTHER, str(self.run_application(self.lb).port), "--buffer-uploads")
+        for _ in range(5):
+            self.assertIn(b" 200 ", self.begin("GET /?large HTTP/1.1").recv(100))
+        upload = "POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: {}"
+        large = "POST / HTTP/1.1\r\nContent-Length: 99000000"
+        for length in 2 * [99_000_000] + 40 * [12_000_000]:
+            self.assertIn(b" 100 ", self.begin(upload.format(length)).recv(100))
+        self.assertIn(b" 503 ", self.begin(large).recv(100))
+        self.expect(200, "/", method="POST", body=bytes(2_000_000))
+        for _ in range(2):
+            self.assertIn(b" 100 ", self.begin(upload.format(99_000_000), OTHER).recv(100))
+        self.assertIn(b" 503 ", self.begin(large, OTHER).recv(100))
 
     def test_a_deployment_by_link_runs_the_new_code_at_once(self):
         link = pathlib.Path(self.directory, "current")
@@ -157,75 +187,94 @@ class Requests(PhpCase):
 class PrivateFiles(PhpCase):
     def test_source_and_data_are_never_sent(self):
         private = (".env", ".git/config", "a/.b/c.php", "c.php.bak", "c.php~", "c.PHP", "c.php5",
-                   "c.phtml", "c.inc", "c.php.gz", "debug.log", "db.sqlite", "dump.sql.gz", "a\nb")
+                   "c.phtml", "c.inc", "c.php.gz", "debug.log", "db.sqlite", "dump.sql.gz", "a\nb",
+                   "db.sqlite-wal", "debug.log.1", "a.log-20270101.gz", "error_log", "dump.sql.xz")
         self.build(*private, ".well-known/security.txt")
         self.serve()
         self.expect(404, *(f"/{each}".replace("\n", "%0A") for each in private), "/c.PHP/x")
         self.expect(200, "/.well-known/security.txt", "/index.php/", "/index.php%2F", "//index.php")
         self.expect(404, "/index.php%20", "/index.php.", "/index.php%0A", "/INDEX.PHP")
 
-    def test_htaccess_applies_from_the_moment_that_it_is_written(self):
+    def test_a_new_htaccess_closes_its_folder_until_it_is_read(self):
         deep = "a/" * 14
         self.build("data/a.txt", "data/x.php", "data/index.html", "data/b/c/d.png", "up/a.png",
-                   "up/x.php", f"{deep}a.png", "app.yml", "open.yml", "données/é +?.txt", "b/a.pdf")
+                   "up/x.php", f"{deep}b/a.png", "app.yml", "open.yml", "données/é +?.txt",
+                   "b/a.pdf")
+        self.write("app/data/b/.htaccess", "Options -Indexes\n")
         self.serve("--cache")
         denied = ("/data/a.txt", "/data/x.php", "/data/x.php/y", "/data/", "/data/b/c/d.png",
-                  "//data//a.txt", "/up/x.php", f"/{deep}a.png", "/app.yml",
-                  "/donn%C3%A9es/%C3%A9%20+%3F.txt", "/b/a.pdf")
+                  "//data//a.txt", "/data/page", "/up/x.php", "/up/x", f"/{deep}b/a.png",
+                  "/donn%C3%A9es/%C3%A9%20+%3F.txt")
         self.expect(200, *denied)
+        self.lb.node.kill()
         for folder in ("data", deep, "données"):
             self.write(f"app/{folder}/.htaccess", DENY)
         self.write("app/up/.htaccess", "<Files *.php>\ndeny from all\n</Files>\n")
-        self.write("app/.htaccess", 'RewriteRule ^b/ - [F]\n'
-                   '<FilesMatch "^app\\.(?:yml|twig)$">\nRequire all denied\n')
-        self.expect(403, *denied)
-        self.expect(403, *denied, headers={"Cookie": "session=1"})
-        self.expect(200, "/up/a.png", "/open.yml", "/")
-        self.assertIn(f"{self.root}/data/.htaccess", self.lb.node.log())
-        self.lb.node.kill()
-        self.expect(200, "/")
-        self.expect(503, "/data/a.txt", "/up/a.png", headers={"Cookie": "session=1"})
+        uncached = {"Cookie": "session=1"}
+        self.expect(503, *denied, "/up/a.png", headers=uncached)
+        self.expect(503, *denied, method="POST", body=b"a")
+        self.expect(200, "/", "/app.yml")
+        self.write("app/.htaccess", 'RewriteRule ^(b/|admin) - [F]\n'
+                   '<FilesMatch "^app\\.(?:yml|twig)$">\nRequire all denied\n</FilesMatch>\n')
+        self.expect(503, "/", "/app.yml", headers=uncached)
         self.lb.start()
-        self.expect(200, "/up/a.png")
-
-    def test_the_top_htaccess_covers_every_file_and_outlasts_the_node(self):
-        private = ("content/a.png", "content/a.php", "content/index.html", "content/a.css")
-        self.build(*private, "a.css", "api.php", "unseen.css")
-        self.write("app/.htaccess",
-                   "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule . index.php\n")
-        self.serve()
-        private = [f"/{each}" for each in private]
-        self.expect(200, *private)
-        self.write("app/.htaccess", "RewriteRule ^content/ - [F]\n")
-        self.lb.wait_answer(403, path=private[0])
-        self.expect(403, *private, "/content/", "//content/a.png", "/./content/a.png")
-        self.expect(200, "/", "/a.css", "/api.php")
+        self.lb.wait_answer(403, path=f"/{deep}b/a.png")
+        self.lb.wait_status(WELL)
         self.lb.node.kill()
-        self.expect(200, "/", "/a.css", "/api.php")
-        self.expect(503, *private, "/unseen.css")
-        self.write("app/.htaccess", "RewriteRule css$ - [F]\n")
+        for request in ({}, {"headers": uncached}, {"method": "PUT", "body": b"a"}):
+            self.expect(403, *denied, "/app.yml", "/b/a.pdf", "/admin/users", **request)
+        self.build("up/new.png", "up/new.php")
+        self.expect(200, "/up/a.png", "/up/new.png", "/open.yml", "/", "/page/app.yml")
+        self.expect(403, "/up/new.php")
+
+    def run_fix(self, problem, number, **options):
+        command = re.findall("`scrimplb (.*?)`", problem["fix"])[number]
+        return self.change(*shlex.split(command), **options)
+
+    def test_a_password_closes_its_part_until_a_guard_or_consent_replaces_it(self):
+        rules = "AuthType Basic\nRequire valid-user\n<Files *.csv>\nRequire all denied\n</Files>\n"
+        password = {"Authorization": "Basic " + base64.b64encode(b"USER:correct horse").decode()}
+        for site, flags in ((WEB, ("--php-fpm", self.php.listen)), (f"{OTHER}/wiki", ())):
+            domain, _, prefix = site.partition("/")
+            root = self.build("index.html", "a/index.html", "a/x.csv", "b/index.html", "b/x.csv",
+                              folder=domain)
+            for folder in "ab":
+                self.write(f"{domain}/{folder}/.htaccess", rules)
+            self.assertIn(f"{root}/a/.htaccess, line 2", self.change("serve", site, root, *flags))
+            a, b = (f"/{prefix}/{each}/".replace("//", "/") for each in "ab")
+            self.change("set", site, "allow", f"{OFFICE},{VISITOR}")
+            self.expect(403, a, b, domain=domain)
+            self.run_fix(self.lb.wait_problem("htaccess-closes", f"{root}/a/"), 0,
+                         typed="correct horse\n")
+            self.run_fix(self.lb.wait_problem("htaccess-closes", f"{root}/b/"), 1)
+            self.expect(401, a, domain=domain)
+            self.expect(200, a, b, domain=domain, headers=password)
+            self.expect(403, f"{a}x.csv", f"{b}x.csv", domain=domain, headers=password)
+            self.lb.wait_status(WELL)
+
+    def test_a_root_never_widens_without_consent(self):
+        root = self.build("auth.json", "public/index.php", folder="laravel")
+        self.serve(root=root)
+        os.remove(f"{root}/public/index.php")
+        self.expect(404, "/auth.json")
+        self.lb.wait_problem("folder-closed", "public/index.php is missing")
+        self.lb.node.stop()
         self.lb.start()
-        self.lb.wait_answer(403, path="/a.css")
-        self.expect(200, private[0])
+        problem = self.lb.wait_problem("folder-closed", "public/index.php is missing")
+        self.expect(404, "/auth.json")
+        self.run_fix(problem, 0)
+        self.expect(200, "/auth.json")
 
-    def test_a_site_outlasts_the_node_whatever_another_site_does(self):
-        many = [f"{n}.png" for n in range(4100)]
-        other = self.build("index.php", *many, folder="other")
-        self.build("a.css", "b.css")
-        for folder in ("app", "other"):
-            self.write(f"{folder}/.htaccess", "RewriteRule ^content/ - [F]\n")
-        self.serve()
-        self.serve(site=OTHER, root=other)
-        self.expect(200, "/0.png", domain=OTHER)
-        self.expect(200, "/a.css")
-        self.write("app/.htaccess", "RewriteRule ^b - [F]\n")
-        self.expect(403, "/b.css")
-        crawl = [each.replace(WEB, OTHER) for each in self.curl("/[1-4099].png", "--fail")]
-        subprocess.run(crawl, stdout=subprocess.DEVNULL, check=True)
-        self.expect(200, "/a.css")
-        self.lb.node.kill()
-        self.expect(200, "/a.css")
-        self.expect(200, "/0.png", domain=OTHER)
+    def test_a_folder_that_becomes_a_project_is_closed(self):
+        root = self.build("index.html", "auth.json", folder="site")
+        self.change("serve", WEB, root)
+        self.write("site/drafts/.htaccess", DENY)
+        self.lb.wait_problem("htaccess-note", f"{root}/drafts/.htaccess, line 2")
+        self.build("public/index.php", folder="site")
+        self.lb.wait_problem("folder-closed", "is a PHP application")
+        self.lb.wait_answer(403, path="/auth.json")
+        self.change("serve", WEB, root, "--force")
+        self.expect(200, "/auth.json")
 
     def test_a_rush_for_new_files_is_served(self):
         self.build(*(f"{n}.png" for n in range(300)))
@@ -273,6 +322,11 @@ class Features(PhpCase):
             self.expect(404, f"{prefix}/index.phpadmin", f"{prefix}/x/index.php/admin",
                         domain=domain)
             self.assertIn("allow", self.change("explain", f"{domain}{prefix}/index.php/admin"))
+        self.build("login.php", "shop/index.php", folder=WEB)
+        for path in ("login.php", "shop/orders"):
+            self.change("set", f"{WEB}/{path}", "allow", OFFICE)
+        self.expect(403, "/login.php", "/login", "/shop/orders", "/shop/index.php/orders")
+        self.expect(200, "/shop/index.php/cart")
         self.assertIn("Leave out that part",
                       self.change("set", f"{WEB}/index.php/users", "allow", OFFICE, status=FAILED))
 
@@ -316,6 +370,17 @@ class Features(PhpCase):
         self.serve()
         self.expect(500, *20 * ["/?status=500"])
         self.lb.wait_problem("app-errors")
+
+    def test_status_reports_that_every_worker_hangs(self):
+        self.serve()
+        self.start_php("127.0.0.1:9000")
+        self.change("serve", OTHER, self.root, "--php-fpm", "9000")
+        for domain in 5 * [WEB, OTHER]:
+            self.enterContext(self.lb.connect()).sendall(
+                f"GET /?hang HTTP/1.1\r\nHost: {domain}\r\n\r\n".encode())
+        self.lb.wait_status(DEGRADED, "0 of 2 sites up", "php-hangs")
+        self.build("go")
+        self.lb.wait_status(WELL)
 
     def test_status_names_a_stopped_php_fpm_and_the_cache_stands_in(self):
         self.serve("--cache")
@@ -377,6 +442,16 @@ class Serve(PhpCase):
 
 
 class OtherProxies(PhpCase):
+    def test_a_static_folder_keeps_its_password_or_is_refused(self):
+        root = self.build("index.html", "fämily/index.html", folder="site")
+        self.write("site/fämily/.htaccess", "Require valid-user\n")
+        result = self.attempt(self.lb, "serve", WEB, root)
+        if "haproxy serves no files" in result.stdout:
+            return self.assertEqual(result.returncode, FAILED)
+        self.assertIn(".htaccess, line 1", result.stdout)
+        self.expect(200, "/")
+        self.expect(403, "/f%C3%A4mily/", "//f%C3%A4mily/index.html")
+
     def test_php_and_tls_are_refused(self):
         self.assertRegex(self.serve(status=FAILED), "php: .*use nginx")
         port = self.run_application(self.lb).port

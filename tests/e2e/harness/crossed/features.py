@@ -381,23 +381,23 @@ class Php(Feature):
     """The events happen to the master of php-fpm and to all its workers."""
 
     site = Site("php", 8016, ("lb",))
-    options = ("php", "php-fpm")
+    options = ("php", "php-fpm", "publish")
     has_spare = False
 
     def set_up(self) -> None:
         self.machine.run("mkdir -p /srv/php/data; cd /srv/php/data; touch a.txt;"
-                         "echo 'Require all denied' >.htaccess")
+                         "echo 'Require all denied' >.htaccess;"
+                         "echo 'Require valid-user' >../.htaccess")
         self.machine.file("/srv/php/index.php").write_text(_PHP_APPLICATION)
         self.machine.file(f"/srv/{self.unit}.conf").write_text(_PHP_POOL.format(port=self.port))
         self.machine.file(f"/etc/systemd/system/{self.unit}.service").write_text(
             _PHP_UNIT.format(unit=self.unit))
         self.machine.run(f"systemctl enable --now {self.unit}; scrimplb serve {self.site.domain} "
-                         f"/srv/php --name php --php-fpm {self.port}")
+                         f"/srv/php --name php --php-fpm {self.port} --publish /.htaccess")
 
     def visitors(self, visitors: Visitors) -> list[Visitor]:
-        """The node judges .htaccess files, so the proxy fails closed while it restarts."""
         return [*super().visitors(visitors), Visitor(self.site, form_bytes=300_000),
-                Visitor(self.site, "/data/a.txt", is_stranger=True, rejections=(403, 503))]
+                Visitor(self.site, "/data/a.txt", is_stranger=True, rejections=(403,))]
 
     def signal(self, name: str) -> None:
         self.machine.run(f"systemctl kill --signal={name} {self.unit}")
