@@ -84,8 +84,9 @@ void write_stored_upload_zones(Text& text, const RenderOptions& options,
     // nginx never decrements the counters of a worker that has crashed, so they end with the day.
     text.line("map $time_iso8601 $scrimp_day { ~^([^T]+) $1; }");
     for (const StoredUploadClass& each : stored_upload_classes) {
+        // nginx 1.18 would keep an empty $content_length after it has read a chunked body.
         text.open(fmt::format(
-            "map $request_method:$content_length$http_transfer_encoding $scrimp_{}_upload",
+            "map $request_method:$http_content_length$http_transfer_encoding $scrimp_{}_upload",
             each.name));
         text.line(fmt::format("\"~*{}\" $scrimp_day$scrimp_storing;", each.pattern));
         text.close();
