@@ -18,7 +18,7 @@ MARK = "x-step"
 
 NOT_DRAWN = {"$schema", "name", "domains", "paths", "path-options", "listen-port", "plain-http",
              "application-port", "application-socket", "folder", "spa", "protocol", "redirect-to",
-             "standby", "shared-data", "share", "php", "php-fpm", "tls"}
+             "standby", "shared-data", "share", "php", "php-fpm", "publish", "tls"}
 """They say which site is meant, and what serves it. Only `scrimplb share` creates links."""
 NEEDS = {"satisfy": ("allow", "basic-auth"), "skip-auth-preflight": ("basic-auth",)}
 
