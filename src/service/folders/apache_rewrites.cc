@@ -100,7 +100,8 @@ class RewriteReader {
         const RewriteEffect effect = redirects ? effect_of_status(status.value_or("")) : Replaced;
         if (effect == Forbidden || status == "410") return effect;
         const bool chooses_host = std::ranges::any_of(conditions_, [](const ApacheDirective* each) {
-            return pcre_matches("http_host|https|server_|proto|scheme", each->keyword(0)) == true;
+            return pcre_matches("http_host|https|server_|proto|scheme|ssl|cf-visitor",
+                                each->keyword(0)) == true;
         });
         const bool keeps = target == "-" || (redirects && keeps_the_page(rule.argument(0), target));
         return keeps || chooses_host ? None : effect;

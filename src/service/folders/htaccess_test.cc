@@ -95,6 +95,7 @@ RewriteRule ^ index.php)",
           "RewriteCond %{HTTP_REFERER} !^$\nRewriteCond %{HTTP_REFERER} !shop\nRewriteRule . - [F]",
           "RewriteCond %{HTTP_USER_AGENT} ^$\nRewriteRule . - [F]",
           "RewriteCond %{HTTP_HOST} !^www\\.\nRewriteRule (.*) https://www.shop.example/$1 [R=301]",
+          "RewriteCond %{HTTP:X-Forwarded-SSL} !on\nRewriteRule (.*) https://a.example/$1 [R=301]",
           "RewriteRule !^private/ - [S=1]\nRewriteRule . - [F]",
           "RewriteRule .* - [E=HTTP_AUTHORIZATION:%{HTTP:Authorization}]"})
         EXPECT_FALSE(htaccess_denies(text)) << text;
