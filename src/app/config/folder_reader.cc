@@ -89,7 +89,7 @@ void FolderReader::begin_search() {
     for (std::size_t root = 0; root < roots_.size(); ++root) pending_.emplace_back(root, "/");
     followed_links_.clear();
     forbidden_.clear();
-    std::erase_if(versions_, [this](const auto& each) {
+    std::erase_if(versions_, [](const auto& each) {
         const std::string& folder = each.first;
         return folder != "/" && each.second == FileVersion(0, -1, 0, 0);
     });
