@@ -252,6 +252,18 @@ class PrivateFiles(PhpCase):
             self.expect(403, f"{a}x.csv", f"{b}x.csv", domain=domain, headers=password)
             self.lb.wait_status(WELL)
 
+    def test_the_manuals_commands_open_a_folder_with_a_password(self):
+        self.build("wp-admin/index.php", "family/index.html")
+        for folder in ("wp-admin", "family"):
+            self.write(f"app/{folder}/.htaccess", "Require valid-user\n")
+        self.serve()
+        self.expect(403, "/wp-admin/", "/family/")
+        for command in (command_of("php.md", "scrimplb set blog.example.com/wp-admin"),
+                        command_of("requests.md", "scrimplb set www.example.com publish")):
+            self.change(*re.sub(r"\w+\.example\.com", WEB, command).split()[1:], typed="a horse\n")
+        self.expect(401, "/wp-admin/")
+        self.expect(200, "/family/")
+
     def test_a_root_never_widens_without_consent(self):
         root = self.build("auth.json", "public/index.php", folder="laravel")
         self.serve(root=root)
