@@ -74,7 +74,7 @@ Json largest_values() {
             {"php-fpm", "/" + std::string(106, 'p')},
             {"sticky-cookie", std::string(64, 'c')},
             {"paths", paths},
-            {"publish", paths},
+            {"publish", {"/", "/" + std::string(100, 'p') + "/.htaccess"}},
             {"body-limit", "1024g"},
             {"connect-timeout", "1m"},
             {"read-timeout", "24h"},

@@ -167,6 +167,10 @@ static std::optional<std::string> local_path_conflict(const Application& applica
         return "spa: applies only to a site that serves a folder";
     if (!options.publish.empty() && options.folder.empty())
         return "publish: applies only to a site that serves a folder";
+    for (const std::string& path : options.publish) {
+        if (path != "/" && !path.ends_with("/.htaccess"))
+            return "publish: name / or an .htaccess file, such as /family/.htaccess";
+    }
     if (runs_php(options) && (options.folder.empty() || options.spa == true))
         return "php: needs the application's folder as its target, and cannot be combined with spa";
     if (local_path(options).empty()) return std::nullopt;
