@@ -263,6 +263,12 @@ class PrivateFiles(PhpCase):
             self.change(*re.sub(r"\w+\.example\.com", WEB, command).split()[1:], typed="a horse\n")
         self.expect(401, "/wp-admin/")
         self.expect(200, "/family/")
+        self.assertIn("such as /family", self.attempt(self.lb, "set", WEB, "publish", "/a").stdout)
+        self.expect(200, "/family/")
+        other = self.build("index.php", "family/index.html", folder="other")
+        self.write("other/family/.htaccess", "Require valid-user\n")
+        self.change("set", WEB, "folder", other)
+        self.expect(403, "/family/")
 
     def test_a_root_never_widens_without_consent(self):
         root = self.build("auth.json", "public/index.php", folder="laravel")

@@ -73,6 +73,10 @@ void ApplicationEntry::set_target(const Target& target) {
     const auto* const folder = std::get_if<FolderTarget>(&target);
     const auto* const socket = std::get_if<SocketTarget>(&target);
     const auto* const port = std::get_if<PortTarget>(&target);
+    // The owner's consent does not extend to another folder.
+    const Json earlier = value_of(values, key::folder);
+    if (folder != nullptr && !earlier.is_null() && earlier != folder->path)
+        set_value(values, key::publish, Json());
     set_value(values, key::folder, folder != nullptr ? Json(folder->path) : Json());
     for (const std::string_view option : {key::spa, key::php, key::php_fpm, key::publish}) {
         if (folder == nullptr) set_value(values, option, Json());
