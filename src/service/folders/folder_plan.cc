@@ -32,7 +32,7 @@ class FolderPlanner {
     FolderPlan plan(const PathExists& exists) && {
         FolderAccess& access = plan_.access;
         access.root = web_root();
-        // Nothing writes an .htaccess into a static folder behind the owner's back.
+        // A static folder that the node cannot see stays open, because no plug-in adds files to it.
         access.ignores_htaccess =
             !site_.is_php &&
             (publishes_whole_folder(site_) || (!facts_.is_visible && facts_.unreadable.empty()));
