@@ -131,9 +131,11 @@ bool ApacheDirective::is_valid() const {
 ApacheFile parse_apache_file(std::string text) {
     // Such a file is usually in UTF-16.
     if (text.find('\0') != std::string::npos) return {.malformed_line = 1};
-    replace_all(text, "\xEF\xBB\xBF", "");
-    replace_all(text, "\r\n", "\n");
-    replace_all(text, "\r", "\n");
+    // A replacement of another length would take quadratic time.
+    replace_all(text, "\xEF\xBB\xBF", "   ");
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        if (text[at] == '\r' && text[at + 1] != '\n') text[at] = '\n';
+    }
     int malformed = 0;
     const auto reject = [&malformed](int line) { malformed = malformed == 0 ? line : malformed; };
     std::vector<ApacheDirective> open(1);
@@ -145,10 +147,10 @@ ApacheFile parse_apache_file(std::string text) {
     int number = 0;
     for (std::string_view rest = text; !rest.empty();) {
         const int first = ++number;
-        std::string line(take_line(rest));
+        std::string line(trimmed(take_line(rest), "\r"));
         for (; line.ends_with('\\') && !rest.empty(); ++number) {
             line.pop_back();
-            line += take_line(rest);
+            line += trimmed(take_line(rest), "\r");
         }
         if (trimmed(line).empty() || trimmed(line).starts_with('#')) continue;
         ApacheDirective directive = parse_apache_line(trimmed(line), first);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "base/replace.h"
 #include "service/folders/pcre.h"
 
 namespace scrimp::service {
@@ -205,6 +206,16 @@ TEST(HtaccessRules, keep_the_denials_of_single_files_in_spite_of_a_guard_or_cons
                                    FolderSite{.publish = {"/data/.htaccess"}}}) {
         EXPECT_FALSE(denies_path(compile_test_files(texts, site), "/data/a.txt"));
         EXPECT_TRUE(denies_path(compile_test_files(texts, site), "/data/a.php"));
+    }
+}
+
+TEST(HtaccessRules, are_the_same_with_any_line_ending) {
+    const std::string text = "<Files a.\\\ntxt>\nDeny from all\n</Files>\n";
+    for (const char* const ending : {"\r\n", "\r"}) {
+        std::string saved = "\uFEFF" + text;
+        replace_all(saved, "\n", ending);
+        EXPECT_EQ(compile_test_files({{"/", saved}}).rules,
+                  compile_test_files({{"/", text}}).rules);
     }
 }
 
