@@ -293,6 +293,7 @@ class PrivateFiles(PhpCase):
         self.lb.wait_answer(403, path="/auth.json")
         self.change("serve", WEB, root, "--force")
         self.expect(200, "/auth.json")
+        self.expect(403, "/drafts/")
 
     def test_a_rush_for_new_files_is_served(self):
         self.build(*(f"{n}.png" for n in range(300)))
@@ -448,6 +449,8 @@ class Serve(PhpCase):
         self.assertEqual(os.listdir(f"{self.directory}/apps-lb1"), [])
 
     def test_another_balancer_learns_no_path(self):
+        self.build("data/a.txt")
+        self.write("app/data/.htaccess", DENY)
         self.serve("--allow", OFFICE)
         other = self.start("lb2")
         self.wait_together()
@@ -457,6 +460,7 @@ class Serve(PhpCase):
         for balancer in (self.lb, other):
             balancer.wait_answer(200, source=OFFICE)
             balancer.wait_answer(403)
+            balancer.wait_answer(403, path="/data/a.txt", source=OFFICE)
 
 
 class OtherProxies(PhpCase):

@@ -88,7 +88,9 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
                    if (outcomes.has_early_hints) proxy_.handle_early_hints(instance.second);
                }),
       running_requests_(loop, request_log_.thread(), routes_, traffic_,
-                        generator_of(config).marks_long_lived) {}
+                        generator_of(config).marks_long_lived) {
+    folder_access_.set_configured(config.applications);
+}
 
 void Balancer::use_baseline(admin::Baseline& baseline, const std::function<void()>& changed) {
     folders_.use_baseline(baseline, changed);
@@ -133,6 +135,7 @@ void Balancer::apply(const Config& config) {
     proxy_.apply(config);
     routes_.apply(config);
     bans_.apply(config);
+    folder_access_.set_configured(config.applications);
 }
 
 void Balancer::handle_moved() {

@@ -1,6 +1,7 @@
 #include "app/balancer/folder_access_watch.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "base/bytes.h"
@@ -11,12 +12,13 @@ namespace scrimp::app {
 namespace {
 
 constexpr Duration htaccess_check_interval = std::chrono::seconds{2};
-/// After a burst of changes, a folder causes one reload in each pause.
-constexpr int htaccess_change_burst = 20;
-constexpr Duration htaccess_change_pause = std::chrono::minutes{5};
 
 std::string web_root_key(const std::string& root) {
     return "web root " + root;
+}
+
+std::array<std::string, 2> possible_roots(const std::string& folder) {
+    return {folder, service::web_root_path(folder, service::WebRoot::Public)};
 }
 
 }  // namespace
@@ -26,11 +28,30 @@ FolderAccessWatch::FolderAccessWatch(boost::asio::io_context& loop, bool has_pcr
     : changed_(std::move(changed)),
       survey_(std::make_shared<FolderSurvey>(has_pcre)),
       thread_(loop, "the disk with a served folder", "changes to .htaccess files are not applied"),
-      timer_(loop, [this](Instant) { check(); }) {}
+      timer_(loop, [this](Instant) { check(); }),
+      memory_timer_(loop, [this](Instant now) { keep_memory(now); }) {}
 
 void FolderAccessWatch::use_baseline(admin::Baseline& baseline, std::function<void()> changed) {
     baseline_ = &baseline;
     baseline_changed_ = std::move(changed);
+}
+
+void FolderAccessWatch::set_configured(const std::vector<service::Application>& applications) {
+    configured_.clear();
+    for (const service::Application& each : applications) {
+        if (!each.options->folder.empty()) configured_.insert(each.options->folder);
+    }
+    memory_timer_.arm(configured_.empty() ? never : runtime::now());
+}
+
+/// The baseline forgets a key after a day without a result.
+void FolderAccessWatch::keep_memory(Instant now) {
+    if (baseline_ == nullptr) return;
+    for (const std::string& folder : configured_) {
+        for (const std::string& root : possible_roots(folder))
+            baseline_->record(now, web_root_key(root), false);
+    }
+    memory_timer_.arm(now + std::chrono::hours{1});
 }
 
 const service::FolderAccessMap* FolderAccessWatch::access_for(const service::RoutingTable& table) {
@@ -54,10 +75,10 @@ std::vector<Problem> FolderAccessWatch::problems() const {
             if (std::ranges::count(all, each) == 0) all.push_back(each);
         }
     }
-    for (const std::string& folder : postponed_) {
+    for (const std::string& folder : limit_.postponed()) {
         all.push_back({&problems::htaccess_closes, folder,
                        "The .htaccess files in " + folder +
-                           " change very often, so a change takes up to five minutes.",
+                           " change very often, so a change takes up to a minute.",
                        "Find the program that rewrites them."});
     }
     return all;
@@ -67,8 +88,7 @@ FolderMemory FolderAccessWatch::recall() const {
     FolderMemory memory;
     if (baseline_ == nullptr) return memory;
     for (const auto& [key, site] : sites_) {
-        for (const std::string& root :
-             {site.folder, site.folder + std::string(service::php_public_folder)}) {
+        for (const std::string& root : possible_roots(site.folder)) {
             const std::string* const stored = baseline_->find(web_root_key(root));
             if (stored == nullptr || memory.contains(root)) continue;
             std::vector<std::string>& folders = memory[root];
@@ -114,23 +134,7 @@ void FolderAccessWatch::check() {
 /// Returns true if `access_` has changed.
 bool FolderAccessWatch::take_plans(SurveyedFolders found) {
     remember(found.memory);
-    const Instant now = runtime::now();
-    std::set<std::string> charged;
-    postponed_.clear();
-    for (auto& [site, plan] : found.plans) {
-        const auto earlier = plans_.find(site);
-        if (earlier == plans_.end() || earlier->second->access == plan->access) continue;
-        Instant& paid_until = paid_until_[site.folder];
-        if (charged.contains(site.folder)) continue;
-        if (paid_until >= now + (htaccess_change_burst * htaccess_change_pause)) {
-            postponed_.insert(site.folder);
-            plan = earlier->second;
-        } else {
-            paid_until = std::max(paid_until, now) + htaccess_change_pause;
-            charged.insert(site.folder);
-        }
-    }
-    std::erase_if(paid_until_, [now](const auto& each) { return each.second < now; });
+    limit_.apply(runtime::now(), plans_, found.plans);
     if (std::exchange(plans_, found.plans) == plans_ && !is_awaited_) return false;
     service::FolderAccessMap access;
     for (const auto& [key, site] : sites_) access[key] = plans_.at(site)->access;

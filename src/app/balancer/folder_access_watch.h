@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -11,6 +10,7 @@
 #include "admin/reach/baseline.h"
 #include "app/config/folder_survey.h"
 #include "runtime/host/file_thread.h"
+#include "service/folders/change_limit.h"
 #include "service/table/routing_table.h"
 
 namespace scrimp::app {
@@ -23,6 +23,8 @@ class FolderAccessWatch {
 
     /// Call before the loop runs. The baseline remembers the FolderMemory.
     void use_baseline(admin::Baseline& baseline, std::function<void()> changed);
+    /// The memory of these applications' folders is kept while they have no route.
+    void set_configured(const std::vector<service::Application>& applications);
     /// Watches the table's folders from now on. Returns null until they have been read.
     [[nodiscard]] const service::FolderAccessMap* access_for(const service::RoutingTable& table);
     [[nodiscard]] std::vector<Problem> problems() const;
@@ -30,23 +32,24 @@ class FolderAccessWatch {
   private:
     [[nodiscard]] FolderMemory recall() const;
     void remember(const FolderMemory& memory);
+    void keep_memory(Instant now);
     void check();
     bool take_plans(SurveyedFolders found);
 
     std::function<void()> changed_;
     admin::Baseline* baseline_ = nullptr;
     std::function<void()> baseline_changed_;
+    std::set<std::string> configured_;
     service::FolderSites sites_;
     bool is_awaited_ = false;  ///< `access_` is not yet that of `sites_`.
     bool is_running_ = false;
-    decltype(SurveyedFolders::plans) plans_;
+    service::FolderPlans plans_;
     service::FolderAccessMap access_;
-    /// Each change of a folder's rules advances its time. This limits the reloads.
-    std::map<std::string, Instant> paid_until_;
-    std::set<std::string> postponed_;       ///< The folders whose change waits for that reason.
+    service::FolderChangeLimit limit_;
     std::shared_ptr<FolderSurvey> survey_;  ///< Only `thread_` uses it.
     runtime::FileThread thread_;
     runtime::DeadlineTimer timer_;
+    runtime::DeadlineTimer memory_timer_;
 };
 
 }  // namespace scrimp::app

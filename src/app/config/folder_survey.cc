@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <set>
 #include <utility>
 
@@ -20,7 +21,7 @@ constexpr std::int64_t routine_entries = 5'000;
 std::string FolderSurvey::web_root(const service::FolderSite& site,
                                    const FolderMemory& memory) const {
     if (!site.is_php || publishes_whole_folder(site)) return site.folder;
-    std::string inner = site.folder + std::string(service::php_public_folder);
+    std::string inner = service::web_root_path(site.folder, service::WebRoot::Public);
     const bool is_public = memory.contains(inner) || readers_.contains(inner) ||
                            access((inner + "/index.php").c_str(), F_OK) == 0;
     return is_public ? inner : site.folder;

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -19,7 +18,7 @@ namespace scrimp::app {
 using FolderMemory = std::map<std::string, std::vector<std::string>>;
 
 struct SurveyedFolders {
-    std::map<service::FolderSite, std::shared_ptr<const service::FolderPlan>> plans{};
+    service::FolderPlans plans{};
     FolderMemory memory{};
 };
 

@@ -36,17 +36,12 @@ SurveyedFolders survey_once(const std::vector<service::Application>& application
         .update(service::folder_sites(all), {}, true);
 }
 
-std::string web_root_in(const service::FolderSite& site, const service::FolderPlan& plan) {
-    const bool is_public = plan.access.root == service::WebRoot::Public;
-    return site.folder + std::string(is_public ? service::php_public_folder : "");
-}
-
 /// This process may see more than the node, which must read the .htaccess files that matter.
 Problem node_access_problem(const service::FolderSite& site, const service::FolderPlan& plan) {
     const auto user = runtime::user_named(packaged::user);
     const service::FolderAccess& access = plan.access;
     if (!user || access.read.empty() || (!site.is_php && access.rules.empty())) return {};
-    const std::string root = web_root_in(site, plan);
+    const std::string root = service::web_root_path(site.folder, access.root);
     const std::string file = root + access.read.front() + ".htaccess";
     std::error_code ignored;
     if (!runtime::own_container().exists &&
@@ -180,7 +175,7 @@ Result<void> check_folder(const service::Application& application, const Config&
     const service::Options& options = *application.options;
     const SurveyedFolders survey = survey_once({application}, config);
     const auto& [site, plan] = *survey.plans.begin();
-    const std::string root = web_root_in(site, *plan);
+    const std::string root = service::web_root_path(site.folder, plan->access.root);
     if (root != options.folder) command.report("note", "only " + root + " is published");
     for (const Problem& each : problems_in(survey)) {
         if (each.is(problems::folder_closed) && (plan->is_project || !command.force)) {

@@ -162,9 +162,8 @@ const service::FolderAccess& folder_access_of(const NginxPlace& place) {
 }
 
 std::string web_root_of(const NginxPlace& place) {
-    const bool is_public = folder_access_of(place).root == service::WebRoot::Public;
-    return place.values.refer_to_text(place.application.options->folder +
-                                      std::string(is_public ? service::php_public_folder : ""));
+    return place.values.refer_to_text(
+        service::web_root_path(place.application.options->folder, folder_access_of(place).root));
 }
 
 std::string folder_location(const NginxPlace& place, std::string_view purpose) {

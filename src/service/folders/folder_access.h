@@ -54,6 +54,11 @@ struct FolderAccess {
     friend auto operator<=>(const FolderAccess&, const FolderAccess&) = default;
 };
 
+/// Returns the path of the folder's web root.
+[[nodiscard]] inline std::string web_root_path(const std::string& folder, WebRoot root) {
+    return folder + std::string(root == WebRoot::Public ? php_public_folder : "");
+}
+
 /// The keys are from folder_access_key().
 using FolderAccessMap = std::map<std::string, FolderAccess>;
 

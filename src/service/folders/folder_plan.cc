@@ -33,9 +33,7 @@ class FolderPlanner {
         FolderAccess& access = plan_.access;
         access.root = web_root();
         // A static folder that the node cannot see stays open, because no plug-in adds files to it.
-        access.ignores_htaccess =
-            !site_.is_php &&
-            (publishes_whole_folder(site_) || (!facts_.is_visible && facts_.unreadable.empty()));
+        access.ignores_htaccess = !site_.is_php && !facts_.is_visible && facts_.unreadable.empty();
         if (access.ignores_htaccess) return std::move(plan_);
         compile(exists);
         plan_.is_project = close_project();
@@ -147,7 +145,7 @@ class FolderPlanner {
             return false;
         }
         report(problems::folder_closed, site_.name, cause,
-               fmt::format("{} To publish all of it, run {}.", fix, consent("/")));
+               fmt::format("{} To publish it anyway, run {}.", fix, consent("/")));
         plan_.access.rules = {{std::string(request_test_start)}};
         plan_.access.closed = {"/"};
         return true;
@@ -183,8 +181,8 @@ class FolderPlanner {
                 "{}.",
                 name(notice.guard_path), opening);
         }
-        return fmt::format("{}o open it to everybody, {}.",
-                           notice.kind == Malformed ? "Correct the line. T" : "T", opening);
+        return join_sentences(notice.kind == Malformed ? "Correct the line." : "",
+                              "To open it to everybody, " + opening + ".");
     }
 
     void report_notice(const HtaccessNotice& notice) {
@@ -246,8 +244,15 @@ class FolderPlanner {
         const auto is_same = [&](const Problem& each) {
             return each.is(kind) && each.subject == subject;
         };
-        if (all.size() < folder_problems_max && std::ranges::none_of(all, is_same))
+        if (all.size() > folder_problems_max || std::ranges::any_of(all, is_same)) return;
+        if (all.size() < folder_problems_max) {
             all.push_back({&kind, std::move(subject), std::move(cause), std::move(fix)});
+        } else {
+            all.push_back(
+                {&problems::htaccess_closes, site_.folder,
+                 "Further .htaccess files in " + site_.folder + " close parts of the site.",
+                 "They are listed once you have resolved the others."});
+        }
     }
 
     const FolderSite& site_;

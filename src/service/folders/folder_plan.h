@@ -2,6 +2,8 @@
 // `serve`, `validate` and the balancer all use this one decision.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -34,6 +36,8 @@ struct FolderPlan {
     bool is_project = false;  ///< It is closed, because it has private files beside its web root.
     friend bool operator==(const FolderPlan&, const FolderPlan&) = default;
 };
+
+using FolderPlans = std::map<FolderSite, std::shared_ptr<const FolderPlan>>;
 
 [[nodiscard]] bool publishes_whole_folder(const FolderSite& site);
 
