@@ -54,6 +54,11 @@ Result<void> check_unprotected(std::span<const Network> networks,
     return {};
 }
 
+bool outlasts(const Ban& earlier, const Ban& ban) {
+    return !earlier.is_lifted && !ban.is_lifted && ban.expires != 0 &&
+           (earlier.expires == 0 || earlier.expires > ban.expires);
+}
+
 /// Returns "203.0.113.7 is" or "3 networks are".
 std::string ban_subject(std::span<const Network> networks) {
     return networks.size() == 1 ? banned_text(networks.front()) + " is"
@@ -134,6 +139,7 @@ Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
         networks.insert(networks.end(), lifted.begin(), lifted.end());
         sort_and_deduplicate(networks);
     }
+    std::size_t longer = 0;
     for (const Network& each : networks) {
         const auto known = entries_.find(each);
         Ban ban{each, request.lifts, expires, request.at};
@@ -143,12 +149,20 @@ Result<std::string> BanList::change(std::int64_t now, const BanRequest& request,
             const bool is_same = before.version == ban.version ||
                                  (before.version > ban.version && before.expires == ban.expires);
             if (is_same && before.is_lifted == ban.is_lifted) continue;
+            if (outlasts(before, ban)) {
+                ++longer;
+                if (before.version > ban.version) continue;
+                // The new version overrules a peer that has missed the earlier ban.
+                ban = {each, false, before.expires, ban.version + 1};
+            }
             ban.version = std::max(ban.version, before.version + 1);
         }
         store(ban);
     }
     prune(now);
-    return sentence;
+    if (longer == 0) return sentence;
+    return sentence + fmt::format(". An earlier ban lasts longer, and stays in force for {}",
+                                  networks.size() == 1 ? "it" : fmt::format("{} of them", longer));
 }
 
 void BanList::merge(std::int64_t now, std::span<const Ban> bans) {

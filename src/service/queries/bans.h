@@ -83,7 +83,7 @@ struct ProtectedNetwork {
 class BanList {
   public:
     /// Applies the whole request, or nothing if it fails. Returns a sentence for the user. Lifting
-    /// a network also lifts the bans within it.
+    /// a network also lifts the bans within it. A new ban never shortens an earlier one.
     [[nodiscard]] Result<std::string> change(std::int64_t now, const BanRequest& request,
                                              std::span<const ProtectedNetwork> protected_networks);
     /// Takes stored records, or those of a peer.

@@ -27,6 +27,24 @@ TEST(BanList, ends_a_ban_at_its_time) {
     EXPECT_EQ(list.in_force(first_ban_at + 60).size(), 0U);
 }
 
+TEST(BanList, never_shortens_a_ban_even_if_a_peer_has_missed_it) {
+    for (const std::int64_t seconds : {std::int64_t{0}, ban_day}) {
+        BanList list;
+        BanList peer;
+        ASSERT_TRUE(run_ban(list, first_ban_at, {.networks = {"203.0.113.7"}, .seconds = seconds}));
+        const BanRequest brief{.networks = {"203.0.113.7"}, .seconds = 60};
+        EXPECT_TRUE(run_ban(list, first_ban_at + 1, brief).value().ends_with("in force for it"));
+        ASSERT_TRUE(run_ban(peer, first_ban_at + 1, brief));
+        list.merge(first_ban_at + 1, peer.changed_after(0));
+        peer.merge(first_ban_at + 1, list.changed_after(0));
+        EXPECT_EQ(list.in_force(first_ban_at + 100).size(), 1U);
+        EXPECT_EQ(peer.changed_after(0), list.changed_after(0));
+        ASSERT_TRUE(run_ban(list, first_ban_at + 2, {.networks = brief.networks, .lifts = true}));
+        ASSERT_TRUE(run_ban(list, first_ban_at + 3, brief));
+        EXPECT_TRUE(list.in_force(first_ban_at + 100).empty());
+    }
+}
+
 TEST(BanList, lifts_all_bans_within_a_network) {
     BanList list;
     const auto lift = [&list](const char* network) {
