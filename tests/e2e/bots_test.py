@@ -131,6 +131,14 @@ class Bans(LinkCase):
             lb.wait_answer(200)
             lb.wait_answer(403, source=OFFICE)
 
+    def test_a_confirmed_ban_outlasts_a_crash(self):
+        self.serve()
+        for number in range(8):
+            self.lb.must("ban", f"203.0.113.{number}")
+        self.lb.node.kill()
+        self.lb.start()
+        self.assertEqual(len(self.lb.must("ban").splitlines()), 9)
+
     def test_a_balancer_whose_proxy_is_down_passes_a_ban_on(self):
         second = self.start_balancer("lb2")
         self.serve()

@@ -49,6 +49,22 @@ service::BanResponse read_ban_response(const std::string& balancer, const Json* 
     return *std::move(response);
 }
 
+void reply_when_applied(Balancer& balancer, const std::string& sentence,
+                        const runtime::PeerCalls::Reply& reply) {
+    if (const Duration delay = balancer.bans().delay(); delay > Duration()) {
+        return reply(stored_ban_response(
+            true, fmt::format("{}. Because of many recent changes, this takes effect in {} s",
+                              sentence, std::chrono::ceil<std::chrono::seconds>(delay).count())));
+    }
+    balancer.deliveries().when_settled([reply, sentence](const service::Delivery& delivery) {
+        // A refusal concerns an application, and the bans apply without it.
+        if (delivery.is_served() || delivery.state == service::Delivery::State::Refused)
+            return reply(stored_ban_response(true, sentence));
+        reply(stored_ban_response(
+            false, "the change is stored, but not in effect. " + delivery.problem.text()));
+    });
+}
+
 }  // namespace
 
 BanDriver::BanDriver(Parts parts)
@@ -200,19 +216,11 @@ void BanDriver::handle_change_call(const std::string& from, const Json& body,
     Balancer& balancer = *parts_.sources.balancer;
     const Result<std::string> outcome = balancer.bans().change(*request);
     if (!outcome) return reply(ban_rejection(outcome.error().message));
-    if (const Duration delay = balancer.bans().delay(); delay > Duration()) {
-        return reply(stored_ban_response(
-            true, fmt::format("{}. Because of many recent changes, this takes effect in {} s",
-                              *outcome, std::chrono::ceil<std::chrono::seconds>(delay).count())));
-    }
-    balancer.deliveries().when_settled(
-        [reply, sentence = *outcome](const service::Delivery& delivery) {
-            // A refusal concerns an application, and the bans apply without it.
-            if (delivery.is_served() || delivery.state == service::Delivery::State::Refused)
-                return reply(stored_ban_response(true, sentence));
-            reply(stored_ban_response(
-                false, "the change is stored, but not in effect. " + delivery.problem.text()));
-        });
+    balancer.bans().flush([&balancer, reply, sentence = *outcome](const Result<void>& saved) {
+        if (saved) return reply_when_applied(balancer, sentence, reply);
+        reply(stored_ban_response(
+            false, "the change is accepted, but a crash would undo it: " + saved.error().message));
+    });
 }
 
 Json BanDriver::records_after(const service::BanRecords& known) const {

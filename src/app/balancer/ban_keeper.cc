@@ -74,6 +74,11 @@ void BanKeeper::save() {
     files_.writes().replace(path_, json_text(struct_json(records, {{"version", 1}})) + "\n");
 }
 
+void BanKeeper::flush(std::function<void(const Result<void>&)> done) {
+    save();
+    files_.writes().flush(path_, std::move(done));
+}
+
 std::vector<service::ProtectedNetwork> BanKeeper::protected_networks() const {
     std::vector<service::ProtectedNetwork> all = proxies_;
     all.push_back({*parse_network("127.0.0.0/8"), "an address of this balancer"});

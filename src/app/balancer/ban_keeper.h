@@ -30,6 +30,8 @@ class BanKeeper {
     [[nodiscard]] Duration delay() const;
     /// Writes the changes that are not stored yet.
     void save();
+    /// Does the same, and calls `done` when they are on the disk.
+    void flush(std::function<void(const Result<void>&)> done);
 
   private:
     [[nodiscard]] std::vector<service::ProtectedNetwork> protected_networks() const;
