@@ -77,6 +77,8 @@ class AccessLog(RequestCase):
         if ENGINE != "caddy":
             self.assertEqual(request["headers"],
                              {"User-Agent": [AGENT], "Referer": ["https://a.test/\\"]})
+        if ENGINE == "nginx":
+            self.assertIs(line["has_credentials"], True)
         self.assertNotIn("hush", self.text())
 
     def test_a_refused_request_has_its_application_and_one_for_nobody_has_none(self):

@@ -56,21 +56,23 @@ class Recipes(BootedCase):
         for text in files_of(section, "ini"):
             self.lb.file(folder + re.match(r"# (\S+)", text)[1]).write_text(text)
 
-    def test_fail2ban_bans_and_unbans_a_guesser_but_not_the_address_in_a_forged_line(self):
+    def test_fail2ban_bans_a_guesser_but_neither_a_challenged_client_nor_a_forged_address(self):
         self.save_files(section_of("links-and-bots.md", "With fail2ban"))
         self.lb.run(command_of("links-and-bots.md", "systemctl restart fail2ban"))
         self.wait_for(lambda: "scrimplb-requests.log" in self.lb.try_run(
             "fail2ban-client status scrimplb").stdout, "the jail runs")
         self.wait_response(200)
-        forged = {"User-Agent": f'"client_ip":"{OFFICE}","status":404'}
+        forged = {"User-Agent": f'"client_ip":"{OFFICE}","has_credentials":true,"status":401'}
         for _ in range(40):
-            self.assertEqual(self.get(source=OFFICE, headers=forged).status, 200)
+            self.assertEqual(self.get(source=OFFICE, path="/auth", headers=forged).status, 401)
         for _ in range(30):
-            self.assertEqual(self.get(path="/auth", headers=forged).status, 401)
+            guess = {**forged, "Authorization": "Basic YTpi"}
+            self.assertEqual(self.get(path="/auth", headers=guess).status, 401)
         self.wait_response(403)
         self.assertEqual(self.get(source=OFFICE).status, 200)
         self.assertNotIn(OFFICE, self.lb.run("scrimplb ban"))
-        self.lb.run(f"fail2ban-client unban {VISITOR}")
+        self.assertNotIn("never", self.lb.run("scrimplb ban"))
+        self.lb.run(f"scrimplb unban {VISITOR}")
         self.wait_response(200)
         self.assertNotIn("ERROR", self.lb.run("cat /var/log/fail2ban.log"))
 

@@ -29,6 +29,7 @@ constexpr std::string_view access_format =
     R"("proto":"$server_protocol","method":"$request_method","host":"$host","uri":"$request_uri",)"
     R"("headers":{"User-Agent":["$http_user_agent"],"Referer":["$http_referer"]}},)"
     R"("upstream":"$scrimp_application/$upstream_addr",)"
+    R"("has_credentials":$scrimp_has_credentials,)"
     R"("duration":$request_time,"size":$body_bytes_sent,"status":$status}';)";
 
 constexpr std::string_view log_words = "access_log \"";
@@ -57,6 +58,8 @@ void write_nginx_access_log(Text& text, const RenderOptions& options,
     text.line(
         fmt::format("\"~^([a-z]+://)?{}(?<scrimp_named>[^+]+)\" $scrimp_named;", upstream_prefix));
     text.close();
+    // Many clients send their password only after a 401, which is therefore no failed login.
+    text.line("map $http_authorization $scrimp_has_credentials { default true; '' false; }");
     std::string format(access_format);
     if (has_caches(table)) replace_all(format, "$upstream_addr", "$scrimp_upstream");
     if (expects_keys) adapt_log_to_links(format);

@@ -15,7 +15,8 @@ namespace scrimp::proxy {
 // the members of Caddy's own log, which GoAccess and lnav know.
 //
 // A worker writes a line within 0.1 s of the end of each request.
-// Nothing of a request's headers is in it but the host, the User-Agent and the Referer.
+// Nothing of a request's headers is in it but the host, the User-Agent, the Referer, and whether
+// there is an Authorization header.
 
 /// The head of the map that names the application of a request. Its entries have the names that
 /// differ from those of the upstreams.
