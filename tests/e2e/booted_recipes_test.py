@@ -61,7 +61,8 @@ class Recipes(BootedCase):
         self.lb.run(command_of("links-and-bots.md", "systemctl restart fail2ban"))
         self.wait_for(lambda: "scrimplb-requests.log" in self.lb.try_run(
             "fail2ban-client status scrimplb").stdout, "the jail runs")
-        self.wait_response(200)
+        self.lb.run(f"scrimplb set {SHOP}/auth basic-auth 'ann:$apr1$days$ugQ5/sOM5Lpxdq3zg9UjP0'")
+        self.wait_response(401, path="/auth")
         forged = {"User-Agent": f'"client_ip":"{OFFICE}","has_credentials":true,"status":401'}
         for _ in range(40):
             self.assertEqual(self.get(source=OFFICE, path="/auth", headers=forged).status, 401)

@@ -243,10 +243,11 @@ class Bots(Feature):
         self.machine.run("scrimplb ban 203.0.113.7")
 
     def visitors(self, visitors: Visitors) -> list[Visitor]:
+        browser = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0"
         return [*super().visitors(visitors),
-                Visitor(self.site, agent="Mozilla/5.0", cookie="scrimplb_browser=1"),
+                Visitor(self.site, agent=browser, cookie="scrimplb_browser=1"),
                 *(Visitor(self.site, agent=each, is_stranger=True)
-                  for each in ("Mozilla/5.0", "GPTBot/1.2"))]
+                  for each in (browser, "GPTBot/1.2"))]
 
 
 @feature
