@@ -70,7 +70,8 @@ class AccessJudge {
                 result = result | !conditions_.has_variable(std::string(name), is_listed_);
             } else if (skip(name, "env=")) {
                 result = result | conditions_.has_variable(std::string(name), is_listed);
-            } else if (word == "all" || (is_listed && !is_loopback_word(word))) {
+            } else if (word == "all" || word.ends_with("/0") ||
+                       (is_listed && !is_loopback_word(word))) {
                 return RequestTest(true);
             }
         }
@@ -163,7 +164,10 @@ AccessSettings read_access(AccessBlock block, const RequestTest& scope,
             if (kind == "satisfy")
                 is_any = choose(limit, RequestTest(directive->has("any")), is_any);
         } else if (const auto is_off = turns_php_off(*directive)) {
-            settings.is_php_off = {scope, RequestTest(is_off)};
+            if (!context.site.is_php) continue;
+            const RequestTest value(is_off);
+            settings.is_php_off = {scope, context.settle(scope & name_matches("\\.php$"), value,
+                                                         value, directive->line)};
         } else if (kind == "sslrequire" ||
                    (kind == "sslverifyclient" && directive->has("require"))) {
             settings.rejected = settings.rejected |

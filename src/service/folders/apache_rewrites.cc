@@ -27,7 +27,7 @@ RewriteEffect effect_of_status(std::string_view status) {
 
 /// A redirect to another spelling of the same URL protects nothing.
 bool keeps_the_page(const std::string& pattern, const std::string& target) {
-    return pattern.find("index") != std::string::npos ||
+    return pcre_matches("(?<![a-z])index(?![a-z_-])", pattern) == true ||
            pcre_matches(R"(^/*(%\{[^}]*\}/*)?([$%][0-9]|%\{REQUEST_URI\}))", target) == true;
 }
 

@@ -47,6 +47,15 @@ TEST(FolderPlans, keep_a_password_when_the_owner_publishes_a_project) {
     EXPECT_TRUE(plan.problems.front().fix.ends_with("publish /,/family/.htaccess`."));
 }
 
+TEST(FolderPlans, report_a_handler_that_closes_the_front_page) {
+    const FolderFacts facts{.markers = {"/index.php"}, .texts = {{"/", "RemoveHandler .php"}}};
+    const FolderPlan plan = plan_of_app({.is_php = true}, facts);
+    ASSERT_EQ(plan.problems.size(), 1U);
+    EXPECT_TRUE(plan.problems.front().is(problems::folder_closed));
+    EXPECT_FALSE(
+        plan_denies(plan_of_app({.is_php = true, .publish = {"/.htaccess"}}, facts), "/index.php"));
+}
+
 TEST(FolderPlans, say_that_not_every_closed_folder_is_listed) {
     FolderFacts facts;
     for (int i = 0; i < 30; ++i) facts.texts["/" + std::to_string(i) + "/"] = "deny all;";

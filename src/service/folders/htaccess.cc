@@ -42,6 +42,15 @@ std::optional<bool> holds_on_any_server(const ApacheDirective& section) {
     return std::nullopt;
 }
 
+/// Takes a RewriteRule, or Redirect or one of its relatives.
+bool responds_with_error(const ApacheDirective& directive) {
+    const bool is_rule = directive.name == "rewriterule";
+    if (is_rule && (directive.flag("f", "forbidden") || directive.flag("g", "gone"))) return true;
+    const std::string status =
+        is_rule ? directive.flag("r", "redirect").value_or("") : directive.keyword(0);
+    return status.starts_with('4') || status.starts_with('5') || status == "gone";
+}
+
 RequestTest files_section_test(const ApacheDirective& section) {
     if (section.name == "<filesmatch") return name_matches(section.argument(0));
     if (section.argument(0) == "~") return name_matches(section.argument(1));
@@ -191,18 +200,20 @@ class HtaccessReader {
         } else if (name.starts_with("redirect") && !folder_.rejected.may_always_hold()) {
             const RequestTest denied =
                 denied_by_redirect(directive, redirects_ > few_redirects_max, context_);
-            if (!denied.is_never())
-                folder_.rejected = folder_.rejected | (scope.certain() & denied);
+            if (denied.is_never()) return;
+            folder_.rejected = folder_.rejected | (scope.certain() & denied);
+            if (!scope.is_exact() && responds_with_error(directive))
+                reject_where(scope & denied, directive.line);
         } else if (name.starts_with("rewrite")) {
             read_rewrite_directive(directive, scope);
         }
     }
 
-    /// Rules within <Files> or <If> are not evaluated.
+    /// A rule within <Files> or <If> is not evaluated. If it denies access, it closes the section.
     void read_rewrite_directive(const ApacheDirective& directive, const RequestTest& scope) {
         const std::string& name = directive.name;
         if (scope != RequestTest(true)) {
-            if (name == "rewriterule" && directive.flag("f", "forbidden"))
+            if (name == "rewriterule" && responds_with_error(directive))
                 reject_where(scope, directive.line);
             return;
         }

@@ -28,7 +28,8 @@ bool denies_path(const HtaccessRules& rules, const std::string& path,
 /// `outer` is in the web root, and `inner` in /data/.
 bool htaccess_denies(const std::string& inner, const std::string& name = "a.txt",
                      const std::string& outer = "") {
-    return denies_path(compile_test_files({{"/", outer}, {"/data/", inner}}), "/data/" + name);
+    return denies_path(compile_test_files({{"/", outer}, {"/data/", inner}}, {.is_php = true}),
+                       "/data/" + name);
 }
 
 TEST(HtaccessRules, deny_in_every_usual_spelling) {
@@ -155,6 +156,19 @@ TEST(HtaccessRules, never_allow_by_a_section_that_may_not_apply) {
         EXPECT_TRUE(htaccess_denies(
             fmt::format("Require all denied\n<If \"{}\">\nRequire all granted\n</If>", test)));
     }
+}
+
+TEST(HtaccessRules, deny_by_an_error_status_within_a_section) {
+    for (const char* text : {"<If \"%{TIME_HOUR} -lt 9\">\nRedirect 403 /data\n</If>",
+                             "<If \"%{TIME_HOUR} -lt 9\">\nRewriteRule ^ - [G]\n</If>",
+                             "<Files a.txt>\nRewriteRule ^ - [R=404]\n</Files>"}) {
+        EXPECT_TRUE(htaccess_denies(text)) << text;
+    }
+}
+
+TEST(HtaccessRules, do_not_mistake_a_denial_for_a_harmless_form) {
+    EXPECT_TRUE(htaccess_denies("Deny from 0.0.0.0/0"));
+    EXPECT_TRUE(htaccess_denies("RedirectMatch 302 reindex /", "reindex.php"));
 }
 
 TEST(HtaccessRules, deny_if_a_pattern_needs_too_many_steps) {
