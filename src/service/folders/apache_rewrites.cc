@@ -31,6 +31,15 @@ bool keeps_the_page(const std::string& pattern, const std::string& target) {
            pcre_matches(R"(^/*(%\{[^}]*\}/*)?([$%][0-9]|%\{REQUEST_URI\}))", target) == true;
 }
 
+/// Within a section that chooses the host, a redirect to the same path protects nothing.
+bool keeps_the_path(const ApacheSection& section, const std::string& path,
+                    const std::string& target) {
+    return section.chooses_host &&
+           pcre_matches(
+               R"(^[^/]*//[^/]*?(/?([$%][0-9]|%\{REQUEST_URI\})|)" + pcre_literal(path) + ")$",
+               target) == true;
+}
+
 /// Returns the whole segments with which every match of the pattern begins.
 std::string literal_path_of(std::string_view pattern) {
     if (!skip(pattern, "^") || pattern.find('|') < pattern.find('(')) return "";
@@ -72,8 +81,8 @@ RequestTest is_rewrite_target(std::string_view target, const HtaccessContext& co
 
 class RewriteReader {
   public:
-    RewriteReader(const HtaccessContext& context, bool has_many)
-        : context_(context), has_many_(has_many) {}
+    RewriteReader(const HtaccessContext& context, const ApacheSection& section, bool has_many)
+        : context_(context), section_(section), has_many_(has_many) {}
 
     RequestTest read(std::span<const ApacheDirective* const> directives) {
         for (const ApacheDirective* const each : directives) {
@@ -100,10 +109,10 @@ class RewriteReader {
         const RewriteEffect effect = redirects ? effect_of_status(status.value_or("")) : Replaced;
         if (effect == Forbidden || status == "410") return effect;
         const bool chooses_host = std::ranges::any_of(conditions_, [](const ApacheDirective* each) {
-            return pcre_matches("http_host|https|server_|proto|scheme|ssl|cf-visitor",
-                                each->keyword(0)) == true;
+            return names_host_or_scheme(each->argument(0));
         });
-        const bool keeps = target == "-" || (redirects && keeps_the_page(rule.argument(0), target));
+        const bool keeps = target == "-" || keeps_the_path(section_, "/", target) ||
+                           (redirects && keeps_the_page(rule.argument(0), target));
         return keeps || chooses_host ? None : effect;
     }
 
@@ -148,15 +157,23 @@ class RewriteReader {
             denied_ = denied_ | context_.reject(HtaccessNotice::Kind::Malformed, rule.line);
             return;
         }
-        const RequestTest found = line_matches(
-            RequestLine::Url, pattern, rule.flag("nc", "nocase").has_value(), context_.url());
-        const RequestTest matches = (is_negated ? !found : found) & reached;
+        const bool ignores_case = rule.flag("nc", "nocase").has_value();
+        RequestTest found = line_matches(RequestLine::Url, pattern, ignores_case, context_.url());
+        if (is_negated) found = !found;
+        // Within a section, Apache shows a rule the whole file name, which few authors intend.
+        if (section_.is_nested) {
+            const RequestTest in_name = line_matches(RequestLine::Filename, pattern, ignores_case);
+            found = found | (is_negated ? !in_name : in_name);
+        }
+        const RequestTest matches = found & reached;
         const RequestTest applies = matches & conditions_hold(written, false);
-        const RequestTest applies_if_listed = matches & conditions_hold(written, true);
+        const RequestTest applies_if_listed =
+            matches & conditions_hold(written, true) & section_.if_listed;
         if (effect != RewriteEffect::None) deny(rule, effect, applies, applies_if_listed);
         if (std::string variable = rule.flag("e", "env").value_or(""); !variable.empty()) {
             std::ranges::replace(variable, ':', '=');
-            context_.conditions.set_variable(variable, applies, applies_if_listed);
+            context_.conditions.set_variable(variable, applies & section_.scope,
+                                             applies_if_listed & section_.scope);
         }
         if (rule.flag("c", "chain")) chained_ = applies | is_skipped;
         follow(rule, effect, applies);
@@ -169,7 +186,7 @@ class RewriteReader {
         RequestTest scope = for_stranger == for_listed ? affected_by(effect) : RequestTest(true);
         if (effect == RewriteEffect::Replaced)
             scope = scope & !is_rewrite_target(rule.argument(1), context_);
-        scope = scope & !ended_;
+        scope = scope & !ended_ & section_.scope;
         if (effect < RewriteEffect::Diverted) {
             // Such rules often look for a cached or converted copy of the file.
             for_stranger = for_stranger.certain();
@@ -212,6 +229,7 @@ class RewriteReader {
     }
 
     const HtaccessContext& context_;
+    const ApacheSection& section_;
     bool has_many_;
     std::size_t patterns_ = 0;
     std::vector<const ApacheDirective*> conditions_;  ///< Of the next rule.
@@ -223,14 +241,20 @@ class RewriteReader {
 
 }  // namespace
 
+bool names_host_or_scheme(std::string_view condition) {
+    return pcre_matches(R"((?i)http_host|\(.?host|https|server_|proto|scheme|ssl|cf-visitor)",
+                        condition) == true;
+}
+
 RequestTest denied_by_rewrites(std::span<const ApacheDirective* const> directives,
-                               const HtaccessContext& context) {
+                               const HtaccessContext& context, const ApacheSection& section) {
     const auto rules = std::ranges::count(directives, "rewriterule", &ApacheDirective::name);
-    return RewriteReader(context, std::cmp_greater(rules, few_redirects_max)).read(directives);
+    return RewriteReader(context, section, std::cmp_greater(rules, few_redirects_max))
+        .read(directives);
 }
 
 RequestTest denied_by_redirect(const ApacheDirective& redirect, bool is_one_of_many,
-                               const HtaccessContext& context) {
+                               const HtaccessContext& context, const ApacheSection& section) {
     const std::string first = redirect.keyword(0);
     const bool has_status = ascii::parse_integer<int>(first) || first == "permanent" ||
                             first == "temp" || first == "seeother" || first == "gone";
@@ -245,14 +269,17 @@ RequestTest denied_by_redirect(const ApacheDirective& redirect, bool is_one_of_m
         if (is_one_of_many && path.starts_with(prefix + "/") &&
             !context.exists(path.substr(prefix.size())))
             return RequestTest();
-        if (!target.empty() && keeps_the_page(from, target)) return RequestTest();
+        if (!target.empty() &&
+            (keeps_the_page(from, target) || keeps_the_path(section, from, target)))
+            return RequestTest();
     }
     if (is_pattern && !pcre_matches(from, ""))
-        return context.reject(HtaccessNotice::Kind::Malformed, redirect.line);
+        return section.scope & context.reject(HtaccessNotice::Kind::Malformed, redirect.line);
     const RequestTest denied =
         (is_pattern ? line_matches(RequestLine::Url, from) : is_url_within(from)) &
         affected_by(effect);
-    return context.settle(RequestTest(true), denied, denied, redirect.line);
+    return section.scope &
+           context.settle(section.scope, denied, denied & section.if_listed, redirect.line);
 }
 
 }  // namespace scrimp::service

@@ -42,15 +42,6 @@ std::optional<bool> holds_on_any_server(const ApacheDirective& section) {
     return std::nullopt;
 }
 
-/// Takes a RewriteRule, or Redirect or one of its relatives.
-bool responds_with_error(const ApacheDirective& directive) {
-    const bool is_rule = directive.name == "rewriterule";
-    if (is_rule && (directive.flag("f", "forbidden") || directive.flag("g", "gone"))) return true;
-    const std::string status =
-        is_rule ? directive.flag("r", "redirect").value_or("") : directive.keyword(0);
-    return status.starts_with('4') || status.starts_with('5') || status == "gone";
-}
-
 RequestTest files_section_test(const ApacheDirective& section) {
     if (section.name == "<filesmatch") return name_matches(section.argument(0));
     if (section.argument(0) == "~") return name_matches(section.argument(1));
@@ -98,7 +89,7 @@ class HtaccessReader {
         if (file.malformed_line != 0) reject(HtaccessNotice::Kind::Malformed, file.malformed_line);
         std::vector<LimitedDirective> block;
         expand(file.directives, RequestTest(true), false, block);
-        folder_.folders.push_back(read_block(block, RequestTest(true), ""));
+        folder_.folders.push_back(read_block(block, {}, ""));
         if (!has_rewrite_directive_) return;
         // A folder's rules replace those of the folders around it.
         if (!folder_.inherits_rewrites) folder_.rewrites.clear();
@@ -120,11 +111,6 @@ class HtaccessReader {
     void reject(HtaccessNotice::Kind kind, int line) {
         if (!std::exchange(is_rejected_, true))
             folder_.rejected = folder_.rejected | context_.reject(kind, line);
-    }
-
-    void reject_where(const RequestTest& scope, int line) {
-        folder_.rejected =
-            folder_.rejected | (scope & context_.reject(HtaccessNotice::Kind::Unsupported, line));
     }
 
     /// Replaces the sections that depend on the server or the method with their contents.
@@ -153,70 +139,79 @@ class HtaccessReader {
         }
     }
 
-    AccessSettings read_block(std::span<const LimitedDirective> block, const RequestTest& scope,
+    AccessSettings read_block(std::span<const LimitedDirective> block, const ApacheSection& outer,
                               std::string_view name) {
-        for (const LimitedDirective& each : block) read_directive(*each.directive, scope);
-        RequestTest earlier_branches;
+        std::vector<const ApacheDirective*> section_rules;
         for (const LimitedDirective& each : block) {
-            const ApacheDirective& section = *each.directive;
-            if (section.name.starts_with("<files")) {
-                read_section(each, scope & files_section_test(section), folder_.files);
-            } else if (section.name == "<if" || section.name.starts_with("<else")) {
-                if (section.name == "<if") earlier_branches = RequestTest();
-                const RequestTest holds = section.name == "<else" ? RequestTest(true)
-                                                                  : folder_.conditions.expression(
-                                                                        section.argument(0), false);
-                const RequestTest listed = folder_.conditions.expression(section.argument(0), true);
-                const bool names_addresses = section.name != "<else" && listed != holds;
-                const RequestTest outer =
-                    std::exchange(if_listed_, names_addresses ? listed : if_listed_);
-                read_section(each, scope & holds & !earlier_branches, folder_.ifs);
-                if_listed_ = outer;
+            const std::string& directive = each.directive->name;
+            if (!directive.starts_with("rewrite")) {
+                read_directive(*each.directive, outer);
+            } else if (!outer.is_nested) {
+                read_rewrite_directive(*each.directive);
+            } else if (directive == "rewriterule" || directive == "rewritecond") {
+                section_rules.push_back(each.directive);
+            }
+        }
+        folder_.rejected = folder_.rejected | denied_by_rewrites(section_rules, context_, outer);
+        RequestTest earlier_branches;
+        bool branches_choose_host = false;
+        for (const LimitedDirective& each : block) {
+            const ApacheDirective& tag = *each.directive;
+            ApacheSection inner = outer;
+            inner.is_nested = true;
+            if (tag.name.starts_with("<files")) {
+                inner.scope = outer.scope & files_section_test(tag);
+                read_section(each, inner, folder_.files);
+            } else if (tag.name == "<if" || tag.name.starts_with("<else")) {
+                if (tag.name == "<if") {
+                    earlier_branches = RequestTest();
+                    branches_choose_host = false;
+                }
+                const std::string test = tag.name == "<else" ? "true" : tag.argument(0);
+                const RequestTest holds = folder_.conditions.expression(test, false);
+                const RequestTest listed = folder_.conditions.expression(test, true);
+                branches_choose_host |= names_host_or_scheme(test);
+                inner.scope = outer.scope & holds & !earlier_branches;
+                if (listed != holds) inner.if_listed = listed;
+                inner.chooses_host |= branches_choose_host;
+                read_section(each, inner, folder_.ifs);
                 earlier_branches = earlier_branches | holds;
             }
         }
-        return read_access(block, scope, if_listed_, name, context_);
+        return read_access(block, outer.scope, outer.if_listed, name, context_);
     }
 
-    void read_section(const LimitedDirective& section, const RequestTest& scope,
+    void read_section(const LimitedDirective& content, const ApacheSection& section,
                       std::vector<AccessSettings>& list) {
-        if (scope.is_never()) return;
-        const ApacheDirective& tag = *section.directive;
+        if (section.scope.is_never()) return;
+        const ApacheDirective& tag = *content.directive;
         if (list.size() > htaccess_sections_max)
             return reject(HtaccessNotice::Kind::TooLarge, tag.line);
         // A section precedes the sections within it.
         const std::size_t index = list.size();
         list.emplace_back();
         const AccessSettings settings =
-            read_block(section.children, scope, tag.name == "<files" ? tag.argument(0) : "");
+            read_block(content.children, section, tag.name == "<files" ? tag.argument(0) : "");
         list[index] = settings;
     }
 
-    void read_directive(const ApacheDirective& directive, const RequestTest& scope) {
+    void read_directive(const ApacheDirective& directive, const ApacheSection& section) {
         const std::string& name = directive.name;
+        RequestTest denied;
         if (name.starts_with("setenvif") || name.starts_with("browsermatch")) {
-            const RequestTest changed = folder_.conditions.read_variables(directive);
-            if (!changed.is_never()) reject_where(changed, directive.line);
+            denied = folder_.conditions.read_variables(directive);
+            if (!denied.is_never())
+                denied =
+                    denied & context_.reject(HtaccessNotice::Kind::Unsupported, directive.line);
         } else if (name.starts_with("redirect") && !folder_.rejected.may_always_hold()) {
-            const RequestTest denied =
-                denied_by_redirect(directive, redirects_ > few_redirects_max, context_);
-            if (denied.is_never()) return;
-            folder_.rejected = folder_.rejected | (scope.certain() & denied);
-            if (!scope.is_exact() && responds_with_error(directive))
-                reject_where(scope & denied, directive.line);
-        } else if (name.starts_with("rewrite")) {
-            read_rewrite_directive(directive, scope);
+            denied =
+                denied_by_redirect(directive, redirects_ > few_redirects_max, context_, section);
         }
+        if (!denied.is_never()) folder_.rejected = folder_.rejected | denied;
     }
 
-    /// A rule within <Files> or <If> is not evaluated. If it denies access, it closes the section.
-    void read_rewrite_directive(const ApacheDirective& directive, const RequestTest& scope) {
+    void read_rewrite_directive(const ApacheDirective& directive) {
         const std::string& name = directive.name;
-        if (scope != RequestTest(true)) {
-            if (name == "rewriterule" && responds_with_error(directive))
-                reject_where(scope, directive.line);
-            return;
-        }
         has_rewrite_directive_ = true;
         if (name == "rewriteengine") folder_.is_rewriting_off = directive.has("off");
         if (name == "rewriterule" || name == "rewritecond") rewrites_.push_back(&directive);
@@ -230,7 +225,6 @@ class HtaccessReader {
     const HtaccessContext& context_;
     bool is_broad_;
     bool is_rejected_ = false;
-    RequestTest if_listed_{true};  ///< See read_access().
     std::size_t redirects_ = 0;
     std::vector<const ApacheDirective*> rewrites_;
     bool has_rewrite_directive_ = false;

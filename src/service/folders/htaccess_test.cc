@@ -166,6 +166,34 @@ TEST(HtaccessRules, deny_by_an_error_status_within_a_section) {
     }
 }
 
+TEST(HtaccessRules, deny_by_a_redirect_or_a_rewrite_within_a_section) {
+    for (const char* tag : {"If \"%{TIME_HOUR} -lt 9\"", "If \"! -R '10.0.0.0/8'\"",
+                            "If \"%{HTTPS} == 'on'\"", "Files a.txt"}) {
+        for (const char* line :
+             {"Redirect /data /login.php", "Redirect permanent /data https://example.org/login",
+              "RewriteRule ^ /login.php [R]", "RewriteRule /data/a /login.php [R]",
+              "RewriteRule ^a[.]txt$ login.php [L]"}) {
+            const std::string text =
+                fmt::format("<{}>\n{}\n</{}>", tag, line, tag[0] == 'I' ? "If" : "Files");
+            EXPECT_TRUE(htaccess_denies(text)) << text;
+        }
+    }
+}
+
+TEST(HtaccessRules, deny_nothing_for_a_section_that_chooses_the_host_or_the_front_page) {
+    for (const char* test : {"%{HTTP_HOST} -strmatch 'www.*'", "%{HTTP_HOST} != 'example.org'",
+                             "tolower(req('Host')) != 'example.org'"}) {
+        for (const char* lines :
+             {"Redirect permanent / https://example.org/",
+              "RewriteRule ^(.*)$ https://example.org/$1 [R=301,L]",
+              "RewriteRule ^ https://example.org%{REQUEST_URI} [R]",
+              "RewriteCond %{REQUEST_FILENAME} !-f\nRewriteRule . index.php [L]"}) {
+            const std::string text = fmt::format("<If \"{}\">\n{}\n</If>", test, lines);
+            EXPECT_FALSE(htaccess_denies(text)) << text;
+        }
+    }
+}
+
 TEST(HtaccessRules, do_not_mistake_a_denial_for_a_harmless_form) {
     EXPECT_TRUE(htaccess_denies("Deny from 0.0.0.0/0"));
     EXPECT_TRUE(htaccess_denies("RedirectMatch 302 reindex /", "reindex.php"));
