@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 17> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 18> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -34,6 +34,7 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 17> verb_names
      {"limit", ActivationVerb::Limit},
      {"disconnect", ActivationVerb::Disconnect},
      {"reclaim", ActivationVerb::Reclaim},
+     {"overdue", ActivationVerb::Overdue},
      {"firewall", ActivationVerb::Firewall},
      {"sweep", ActivationVerb::Sweep},
      {"divert", ActivationVerb::Divert},
@@ -47,7 +48,8 @@ bool takes_text(ActivationVerb verb) {
     return verb != ActivationVerb::Status && verb != ActivationVerb::Certificates &&
            verb != ActivationVerb::Sites && verb != ActivationVerb::Rotate &&
            verb != ActivationVerb::Limit && verb != ActivationVerb::Reclaim &&
-           verb != ActivationVerb::Divert && verb != ActivationVerb::Restore;
+           verb != ActivationVerb::Divert && verb != ActivationVerb::Restore &&
+           verb != ActivationVerb::Overdue;
 }
 
 /// "scrimplb 1 WORD BYTES", the first line of both requests and responses.

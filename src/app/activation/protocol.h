@@ -18,6 +18,7 @@
 //   scrimplb 1 disconnect BYTES  close the proxy's connections to the upstream at this address
 //   scrimplb 1 sweep BYTES       close the proxy's long-lived connections of this ConnectionSweep
 //   scrimplb 1 reclaim 0         end the proxy's oldest workers, if a reload lacks memory
+//   scrimplb 1 overdue 0         end workers that are old for four hours, if they need much memory
 //   scrimplb 1 firewall BYTES    report which ports in these admin::FirewallRules are closed
 //
 //   scrimplb 1 done BYTES        with the output of the commands
@@ -61,6 +62,7 @@ enum class ActivationVerb : std::uint8_t {
     Limit,
     Disconnect,
     Reclaim,
+    Overdue,
     Firewall,
     Sweep,
     Divert,

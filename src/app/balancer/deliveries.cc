@@ -1,8 +1,10 @@
 #include "app/balancer/deliveries.h"
 
 #include <utility>
+#include <variant>
 
 #include "admin/judgement/proxy_problems.h"
+#include "service/table/lockouts.h"
 
 namespace scrimp::app {
 
@@ -17,9 +19,10 @@ Deliveries::Deliveries(boost::asio::io_context& loop, RegistryDriver& routes, Pr
 
 void Deliveries::handle_ended(const proxy::RolloutEnded& end, bool is_accepted) {
     if (is_accepted) {
-        const auto revision =
-            proxy_.rollout().serves_pinned ? std::nullopt : std::optional(end.revision);
-        served_tables_.handle_accepted(runtime::now(), revision, end.generation);
+        const proxy::RolloutView view = proxy_.rollout();
+        const auto revision = view.serves_pinned ? std::nullopt : std::optional(end.revision);
+        served_tables_.handle_accepted(runtime::now(), revision, end.generation,
+                                       {take_served_table(), view.begun_at});
         end_overlaps(runtime::now());
     } else if (!end.goes_on) {
         served_tables_.handle_failed(
@@ -103,10 +106,32 @@ service::ProxyCondition Deliveries::proxy_condition() const {
     return condition;
 }
 
+service::Replacement::Kind Deliveries::take_served_table() {
+    using enum service::Replacement::Kind;
+    const auto before = std::exchange(accepted_, proxy_.shared_served_table());
+    if (!proxy_.generator().counts_old_workers) return Adds;
+    // The same table gives another text if, for example, an .htaccess file has changed.
+    if (!before || !accepted_ || before == accepted_) return Changes;
+    if (service::tightens_guards(before, accepted_)) return TightensGuards;
+    return proxy::only_adds(*before, *accepted_) ? Adds : Changes;
+}
+
 void Deliveries::end_overlaps(Instant now) {
     served_tables_.handle_deadline(now);
     overlap_timer_.arm(served_tables_.next_deadline());
-    while (served_tables_.poll_action()) moved_();
+    while (const auto action = served_tables_.poll_action()) {
+        const auto* const check = std::get_if<service::CheckReplacedWorkers>(&*action);
+        if (check == nullptr) {
+            moved_();
+            continue;
+        }
+        proxy_.find_replaced_workers(
+            check->begun_at, check->accepted_at, [this](const ReplacedWorkers& found) {
+                served_tables_.handle_workers(runtime::now(), found.take_requests,
+                                              found.late_requests);
+                end_overlaps(runtime::now());
+            });
+    }
 }
 
 }  // namespace scrimp::app

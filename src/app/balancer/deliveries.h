@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -62,6 +63,7 @@ class Deliveries {
     };
 
     [[nodiscard]] service::ProxyCondition proxy_condition() const;
+    [[nodiscard]] service::Replacement::Kind take_served_table();
     void end_overlaps(Instant now);
 
     RegistryDriver& routes_;
@@ -69,6 +71,7 @@ class Deliveries {
     const ConfigHistory& history_;
     std::function<void()> moved_;
     service::ServedTables served_tables_;
+    std::shared_ptr<const service::RoutingTable> accepted_;  ///< Null if it is unknown.
     RuleStore rule_store_;
     std::deque<Awaiting> awaiting_;
     runtime::DeadlineTimer overlap_timer_;

@@ -46,7 +46,9 @@ HoldGateDriver::HoldGateDriver(boost::asio::io_context& loop, const service::Reg
     }
 }
 
-void HoldGateDriver::handle_moved() {
+void HoldGateDriver::handle_moved(const service::RoutingTable* accepted,
+                                  std::optional<std::uint64_t> served) {
+    gate_.set_served(served);
     const std::optional<std::uint64_t> revision = registry_.settled_revision();
     if (!revision) return;
     const bool is_new_table = std::exchange(revision_, revision) != revision;
@@ -57,7 +59,9 @@ void HoldGateDriver::handle_moved() {
         return;
     }
     drop_disconnected();
-    gate_.set_upstreams(runtime::now(), routes, registry_.plan().upstreams);
+    gate_.set_upstreams(
+        runtime::now(), routes, registry_.plan().upstreams, *revision,
+        accepted == nullptr ? std::span<const service::Route>() : std::span(accepted->routes));
     run_actions();
 }
 

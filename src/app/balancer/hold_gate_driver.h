@@ -27,8 +27,9 @@ class HoldGateDriver {
     HoldGateDriver(boost::asio::io_context& loop, const service::Registry& registry,
                    std::function<bool()> has_low_connection_limit, const std::string& socket);
 
-    /// Call when the balancer's registry may have changed.
-    void handle_moved();
+    /// Call when the balancer's registry may have changed. `accepted` is the proxy's table, or
+    /// null, and `served` is Deliveries::served().
+    void handle_moved(const service::RoutingTable* accepted, std::optional<std::uint64_t> served);
     [[nodiscard]] bool is_listening() const { return server_ != nullptr; }
 
   private:

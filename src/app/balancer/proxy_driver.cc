@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/judgement/weakened_options.h"
+#include "app/balancer/connection_sweep.h"
 #include "app/engines/engines.h"
 #include "base/strings.h"
 #include "proxy/engines.h"
@@ -30,17 +31,6 @@ std::string relay_folder(const proxy::Generator& generator, const proxy::RenderO
     return is_needed ? options.hold_socket + std::string(proxy::relay_folder_suffix) : "";
 }
 
-/// See ReloadWatch.
-std::function<ReloadWatch::Found()> look_after_reloads(const Config& config) {
-    const Engine* const engine = engine_of(config);
-    if (engine == nullptr || config.load_balancer_config.generator_target.empty()) return nullptr;
-    return [engine, paths = engine->paths(config),
-            port = config.load_balancer_config.render.http_port] {
-        const auto ending = engine->find_ending_connections(paths, port);
-        return ReloadWatch::Found{engine->count_old_workers(port), ending.value_or(Problem{})};
-    };
-}
-
 }  // namespace
 
 ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
@@ -49,6 +39,7 @@ ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
                          ConfigHistory& history, runtime::LineBudget& budget, Hooks hooks)
     : hooks_(std::move(hooks)),
       generator_(generator_of(config)),
+      engine_(engine_of(config)),
       registry_(registry),
       history_(history),
       budget_(budget),
@@ -66,14 +57,15 @@ ProxyDriver::ProxyDriver(boost::asio::io_context& loop, const Config& config,
           {.ended = [this](const proxy::RolloutEnded& end) { handle_ended(end); },
            .noticed = [](const proxy::RolloutNotice& notice) { runtime::log_warning(notice.text); },
            .count_old_workers =
-               [engine = engine_of(config), port = config.load_balancer_config.render.http_port] {
+               [engine = engine_, port = config.load_balancer_config.render.http_port] {
                    return engine == nullptr ? proxy::OldWorkers{} : engine->count_old_workers(port);
                },
            .before_swap = extra_file_step(config, readers),
            .readers = readers,
            .installed_path = rollout.installed_path,
-           .reclaim_memory = [proxy = ProxyFiles(config)] { return proxy.reclaim_memory(); }}),
-      reloads_(loop, proxy_files_, look_after_reloads(config)),
+           .reclaim_memory =
+               [proxy = ProxyFiles(config)] { return proxy.reclaim_memory(Reclaim::Any); }}),
+      workers_(loop, proxy_files_, config, std::bind_front(&ProxyDriver::handle_handover, this)),
       relay_(loop, relay_folder(generator_, rollout.options)),
       cache_space_(loop, proxy_files_,
                    generator_.cache_files == nullptr ? proxy::CacheFiles()
@@ -142,7 +134,7 @@ std::string ProxyDriver::name() const {
 proxy::RolloutView ProxyDriver::rollout() const {
     proxy::RolloutView view = rollout_.view();
     // The rollout counts only before a reload, and while it waits.
-    if (view.waits_for.empty()) view.old_workers = reloads_.found().old_workers;
+    if (view.waits_for.empty()) view.old_workers = workers_.found().old_workers;
     if (awaits_files_ && !foreign_.fault().empty())
         view.waits_for = "the list of the proxy's own sites: " + foreign_.fault();
     return view;
@@ -164,7 +156,7 @@ std::vector<Problem> ProxyDriver::problems() const {
     if (Problem disk = proxy_files_.problem()) all.push_back(std::move(disk));
     if (cache_space_.problem()) all.push_back(cache_space_.problem());
     all.insert(all.end(), weakened_.begin(), weakened_.end());
-    if (const Problem& warning = reloads_.found().warning) all.push_back(warning);
+    if (const Problem& warning = workers_.found().warning) all.push_back(warning);
     return all;
 }
 
@@ -185,6 +177,26 @@ void ProxyDriver::handle_foreign_sites(bool needs_rollout) {
         driver_.handle_certificates(certificates_.known());
     hooks_.files_read();
     if (awaits_files_ || (needs_rollout && has_table_)) roll_out();
+}
+
+void ProxyDriver::handle_handover(bool has_handover) {
+    rollout_.set_handover(has_handover);
+    if (has_table_ && has_handover != rollout_.options().has_handover) roll_out();
+}
+
+void ProxyDriver::find_replaced_workers(Instant begun_at, Instant accepted_at,
+                                        std::function<void(const ReplacedWorkers&)> done) {
+    if (engine_ == nullptr) return done({});
+    const auto find = [engine = engine_, begun_at, accepted_at, version = options().proxy_version] {
+        const Instant now = runtime::now();
+        const auto age = std::chrono::floor<std::chrono::milliseconds>(now - begun_at);
+        const auto started_by = milliseconds_since_boot() - static_cast<std::uint64_t>(age.count());
+        return Result<ReplacedWorkers>(
+            engine->replaced_workers(started_by, now - accepted_at, version));
+    };
+    proxy_files_.run(find, [done = std::move(done)](const Result<ReplacedWorkers>& found) {
+        done(found.value_or(ReplacedWorkers{.take_requests = true}));
+    });
 }
 
 void ProxyDriver::handle_ended(const proxy::RolloutEnded& end) {
@@ -208,8 +220,6 @@ void ProxyDriver::handle_ended(const proxy::RolloutEnded& end) {
         rolled_out_at_ = runtime::unix_seconds();
         left_out_ = rollout_.view().left_out;
     }
-    if (std::exchange(reloads_seen_, rollout_.reloads()) != rollout_.reloads())
-        reloads_.handle_reload();
     if (relay_served_at_ == never && rollout_.options().relayed == relay_.backends()) {
         const bool has_reloaded = end.verdict == proxy::Verdict::Activated;
         relay_served_at_ = has_reloaded ? runtime::now() + proxy::old_workers_accept : Instant{};

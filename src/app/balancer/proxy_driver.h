@@ -18,6 +18,7 @@
 #include "app/balancer/rollout_log.h"
 #include "app/balancer/rollout_setup.h"
 #include "app/balancer/stopped_proxy_check.h"
+#include "app/balancer/worker_watch.h"
 #include "app/certificates/watch.h"
 #include "app/state/config_history.h"
 #include "proxy/rollout/rollout.h"
@@ -104,18 +105,23 @@ class ProxyDriver {
     [[nodiscard]] bool has_loaded_certificates() const;
     [[nodiscard]] CertificateWatch& certificates() { return certificates_; }
     [[nodiscard]] const CertificateWatch& certificates() const { return certificates_; }
+    /// Calls `done` with Engine::replaced_workers() for a rollout.
+    void find_replaced_workers(Instant begun_at, Instant accepted_at,
+                               std::function<void(const ReplacedWorkers&)> done);
     [[nodiscard]] ForeignSiteWatch& foreign_sites() { return foreign_; }
     [[nodiscard]] std::vector<Problem> problems() const;
 
   private:
     void handle_certificates();
     void handle_foreign_sites(bool needs_rollout);
+    void handle_handover(bool has_handover);
     void handle_ended(const proxy::RolloutEnded& end);
     void recall_served_table(const std::string& generation);
     void remember(const proxy::RolloutEnded& end);
 
     Hooks hooks_;
     const proxy::Generator& generator_;
+    const Engine* engine_;  ///< Null if the proxy is unknown.
     const service::Registry& registry_;
     ConfigHistory& history_;
     runtime::LineBudget& budget_;
@@ -129,7 +135,7 @@ class ProxyDriver {
     RolloutLog log_;
     runtime::FileThread proxy_files_;
     runtime::RolloutDriver driver_;
-    ReloadWatch reloads_;
+    WorkerWatch workers_;
     HintRelay relay_;
     Instant relay_served_at_{};
     CacheSpaceWatch cache_space_;
@@ -142,7 +148,6 @@ class ProxyDriver {
     std::vector<proxy::LeftOut> left_out_;
     std::vector<std::string> handshake_samples_;
     std::vector<Problem> weakened_;  ///< Options that the proxy does not apply in full.
-    std::uint64_t reloads_seen_ = 0;
     std::int64_t rolled_out_at_ = 0;
     bool needs_record_ = false;
     bool has_table_ = false;             ///< The rollout has received one.

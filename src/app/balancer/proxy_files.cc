@@ -232,9 +232,10 @@ Result<SweepResult> ProxyFiles::sweep(const ConnectionSweep& sweep) const {
     });
 }
 
-Result<void> ProxyFiles::reclaim_memory() const {
-    if (helper_.empty()) return engine_->reclaim_memory(web_.http_port);
-    return ask(ActivationVerb::Reclaim, "").map([](const auto&) {});
+Result<void> ProxyFiles::reclaim_memory(Reclaim which) const {
+    if (helper_.empty()) return engine_->reclaim_memory(web_.http_port, which);
+    return ask(which == Reclaim::Any ? ActivationVerb::Reclaim : ActivationVerb::Overdue, "")
+        .map([](const auto&) {});
 }
 
 std::optional<Problem> ProxyFiles::low_limit() const {
@@ -302,8 +303,10 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
             .and_then([this](const auto& sweep) { return sweep_connections(sweep, swept_); })
             .map([](const SweepResult& result) { return json_text(struct_json(result)); });
     }
-    if (verb == ActivationVerb::Reclaim)
-        return engine_->reclaim_memory(web_.http_port).map([] { return std::string(); });
+    if (verb == ActivationVerb::Reclaim || verb == ActivationVerb::Overdue) {
+        const Reclaim which = verb == ActivationVerb::Reclaim ? Reclaim::Any : Reclaim::Overdue;
+        return engine_->reclaim_memory(web_.http_port, which).map([] { return std::string(); });
+    }
     if (verb == ActivationVerb::Restore) {
         engine_->restore_logs(paths_);
         return "";

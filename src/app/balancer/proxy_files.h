@@ -35,7 +35,7 @@ class ProxyFiles {
     /// See sweep_connections().
     [[nodiscard]] Result<SweepResult> sweep(const ConnectionSweep& sweep) const;
     /// See Engine::reclaim_memory().
-    [[nodiscard]] Result<void> reclaim_memory() const;
+    [[nodiscard]] Result<void> reclaim_memory(Reclaim which) const;
 
     /// See Engine::find_low_limit() and Engine::find_reached_limit().
     [[nodiscard]] std::optional<Problem> low_limit() const;

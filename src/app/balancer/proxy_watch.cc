@@ -91,29 +91,4 @@ void ProxyTraffic::close() {
     if (driver_) driver_->close();
 }
 
-ReloadWatch::ReloadWatch(boost::asio::io_context& loop, runtime::FileThread& files,
-                         std::function<Found()> look)
-    : files_(files),
-      look_(std::move(look)),
-      timer_(loop, [this](Instant) { check_connections(); }) {}
-
-void ReloadWatch::handle_reload() {
-    if (look_) timer_.arm(runtime::now() + look_after);
-}
-
-void ReloadWatch::check_connections() {
-    files_.run([look = look_] { return Result<Found>(look()); },
-               [this](const Result<Found>& found) { take(found.value_or(Found{})); });
-}
-
-void ReloadWatch::take(Found found) {
-    found_ = std::move(found);
-    if (found_.old_workers.workers == 0) return;
-    const Instant now = runtime::now();
-    timer_.arm(now + look_after);
-    if (!found_.warning || now < told_until_) return;
-    told_until_ = now + told_again_after;
-    runtime::log_info(found_.warning.text());  // Status has it already, beside the latest warnings.
-}
-
 }  // namespace scrimp::app

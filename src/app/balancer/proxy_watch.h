@@ -1,4 +1,4 @@
-// Observes the running proxy: whether it runs, its requests, and connections that outlive a reload.
+// Observes the running proxy: whether it runs, and its requests.
 #pragma once
 
 #include <functional>
@@ -9,11 +9,8 @@
 #include <boost/asio/io_context.hpp>
 
 #include "app/config/config.h"
-#include "problems/problem.h"
 #include "proxy/generator/traffic.h"
-#include "proxy/rollout/view.h"
 #include "runtime/drivers/traffic_driver.h"
-#include "runtime/host/file_thread.h"
 #include "runtime/http/client.h"
 #include "runtime/loop/timer.h"
 #include "service/table/routing_table.h"
@@ -71,40 +68,6 @@ class ProxyTraffic {
     std::optional<proxy::TrafficSource> source_;
     std::unique_ptr<proxy::TrafficCounts> counts_;
     std::unique_ptr<runtime::TrafficDriver> driver_;
-};
-
-// Counts the old workers after a reload of the proxy until they are gone, and warns before their
-// connections are ended (Engine::find_ending_connections).
-
-/// The loop must not run on after this object is destroyed.
-class ReloadWatch {
-  public:
-    /// Ordinary requests have ended by then. Also the interval of looks while some have not.
-    static constexpr Duration look_after = std::chrono::seconds{5};
-    /// The warning is not logged for each reload.
-    static constexpr Duration told_again_after = std::chrono::hours{1};
-
-    struct Found {
-        proxy::OldWorkers old_workers{};
-        Problem warning{};
-    };
-
-    /// `look` runs in the thread of `files`. Null: no reload is looked at.
-    ReloadWatch(boost::asio::io_context& loop, runtime::FileThread& files,
-                std::function<Found()> look);
-
-    void handle_reload();
-    [[nodiscard]] const Found& found() const { return found_; }
-
-  private:
-    void check_connections();
-    void take(Found found);
-
-    runtime::FileThread& files_;
-    std::function<Found()> look_;
-    Found found_;
-    Instant told_until_{};
-    runtime::DeadlineTimer timer_;
 };
 
 }  // namespace scrimp::app

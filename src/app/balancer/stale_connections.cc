@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "proxy/generator/generator.h"
 #include "runtime/host/log.h"
 #include "text/text_format.h"
 
@@ -58,7 +59,9 @@ void StaleConnections::handle_served(std::uint64_t revision) {
         if (last_revision >= revision) return false;
         disconnect(endpoint);
         kept_.erase(endpoint);
-        once_more_.insert_or_assign(endpoint, runtime::now() + second_disconnect_delay);
+        once_more_.erase(endpoint);
+        const Instant second = runtime::now() + second_disconnect_delay;
+        once_more_.insert({{endpoint, second}, {endpoint, second + proxy::handover_time}});
         return true;
     });
     arm();

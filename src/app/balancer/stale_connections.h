@@ -2,7 +2,8 @@
 // requests are retried on other upstreams, and WebSocket clients reconnect.
 //
 // This happens once the proxy serves a table without the upstream, because an earlier retry might
-// go to the same upstream. It happens again a moment later, for connections opened in between.
+// go to the same upstream. It happens twice more, for connections that old workers have opened
+// since.
 //
 // The balancer keeps silent upstreams in its table if many fail at once, as those of a machine with
 // most of the sites do. Their connections are closed only if the site has another upstream that
@@ -59,8 +60,8 @@ class StaleConnections {
 
     Disconnect disconnect_;
     CurrentTable table_;
-    std::map<Endpoint, std::uint64_t> waiting_;  ///< The last revision that contains the endpoint.
-    std::map<Endpoint, Instant> once_more_;      ///< When to close connections again.
+    std::map<Endpoint, std::uint64_t> waiting_;   ///< The last revision that contains the endpoint.
+    std::multimap<Endpoint, Instant> once_more_;  ///< When to close connections again.
     std::map<Endpoint, Instant> kept_;  ///< When to look for another upstream; `never` afterwards.
     std::uint64_t served_ = 0;
     runtime::DeadlineTimer timer_;

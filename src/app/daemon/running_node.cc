@@ -181,7 +181,8 @@ Result<void> RunningNode::start_balancer(const service::RoutingMemory& routing) 
         update_rules();
         api_.finished_rollout.handle_moved(balancer()->proxy().rollout());
         balancing_.drain_responder->check_served_table();
-        balancing_.hold_gate->handle_moved();
+        balancing_.hold_gate->handle_moved(balancer()->proxy().served_table(),
+                                           deliveries()->served());
         balancing_.reports->handle_moved();
         if (peers_.records) peers_.records->touch();
         snapshot_.touch();  // The file includes the members that the balancer keeps.

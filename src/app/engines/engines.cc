@@ -41,6 +41,7 @@ Result<std::string> describe_proxy(const Config& config) {
 void ask_proxy_build(const Config& config, proxy::RenderOptions& options) {
     const Engine* const engine = engine_of(config);
     if (engine == nullptr) return;
+    options.has_handover = engine->current_worker({}).has_handover;
     const auto said = describe_proxy(config);
     if (!said) return;
     const ProxyBuild build = engine->parse_build(*said);

@@ -200,7 +200,9 @@ class SiteDriver {
     [[nodiscard]] plan::StepResult await_balancers() const {
         const auto served = ask_if_served(node_.client, command_, site_.scope);
         const bool has_no_effect = removes() && !site_.removal.removes_any;
-        if (served && !site_.probes_site && !has_no_effect) command_.report("balancers", *served);
+        // The probe reports a success, but not a note that follows it after a semicolon.
+        const bool is_told = site_.probes_site && served && served->find("; ") == std::string::npos;
+        if (served && !is_told && !has_no_effect) command_.report("balancers", *served);
         return delivery_result(served);
     }
 

@@ -93,6 +93,8 @@ struct RenderOptions {
     bool http3 = false;
     /// Whether the proxy's QUIC lacks the support of its TLS library.
     bool has_limited_quic = false;
+    /// Whether the running nginx has our module, with which an old worker hands its clients over.
+    bool has_handover = false;
     /// Domains on https_port whose last backend has left lately, sorted.
     std::vector<service::Domain> away = {};
     /// The operator's page in place of unavailable_page, as parse_error_page() returns it; empty:
@@ -214,6 +216,9 @@ struct CacheFiles {
 /// For so long after a proxy has confirmed a generation, its old workers may accept connections.
 /// nginx tells them to stop 100 ms after it has started the new ones.
 inline constexpr Duration old_workers_accept = std::chrono::milliseconds{200};
+/// With our module, or with keepalive_min_timeout, a kept connection can bring a request to an old
+/// worker of nginx for this long.
+inline constexpr Duration handover_time = std::chrono::seconds{5};
 
 struct Generator {
     std::string_view name;

@@ -266,6 +266,7 @@ bool read_input(std::string_view key, std::string_view value, service::RoutingTa
         if (endpoint) list.push_back(*endpoint);
         return endpoint.has_value();
     }
+    if (key == "handover") return options.has_handover = true;
     if (key == "traffic-group") return read_number(value, options.traffic_group);
     if (key == "learned") {
         options.learned = value;
@@ -351,6 +352,7 @@ std::string input_note(const service::RoutingTable& table, const RenderOptions& 
     if (!options.identity.empty()) add("identity ", options.identity);
     if (options.challenge_socket.empty()) add("no-challenges", "");
     if (options.uses_ca_directory) add("ca-directory", "");
+    if (options.has_handover) add("handover", "");
     for (const auto& [name, flag] : noted_flags) add(name, options.*flag ? " yes" : " no");
     return note;
 }
@@ -407,6 +409,7 @@ Result<service::RoutingTable> read_input_note(std::string_view text, RenderOptio
     options.request_capacity = 0;
     options.foreign_ports.reset();
     options.uses_ca_directory = false;
+    options.has_handover = false;
     options.container_endpoints.clear();
     options.relayed.clear();
     options.folders.clear();

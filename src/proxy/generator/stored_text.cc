@@ -47,7 +47,9 @@ Result<std::optional<Rendered>> render_if_outdated(const Generator& generator,
     // the bundle. It must also respect the servers that the operator has added since.
     const bool misses_port = noted.foreign_ports && present.foreign_ports &&
                              !std::ranges::includes(*noted.foreign_ports, *present.foreign_ports);
-    if (is_current && !noted.uses_ca_directory && !misses_port) return std::nullopt;
+    const bool misses_module = noted.has_handover && !present.has_handover;
+    if (is_current && !noted.uses_ca_directory && !misses_port && !misses_module)
+        return std::nullopt;
 
     if (!table) return tl::unexpected(table.error());
     if (const auto guarded = check_recorded_guards(*table, guard_record); !guarded)

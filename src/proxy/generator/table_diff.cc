@@ -103,6 +103,24 @@ bool adds_route(const Routes& before, const Routes& after) {
     return found;
 }
 
+bool only_adds(const service::RoutingTable& before, const service::RoutingTable& after) {
+    bool keeps_all = before.bans == after.bans && before.local_networks == after.local_networks &&
+                     std::ranges::includes(before.closed, after.closed) &&
+                     std::ranges::includes(before.offline, after.offline);
+    const auto compare = [&keeps_all](const service::Route* old, const service::Route* now) {
+        if (!keeps_all || old == nullptr || (now != nullptr && *old == *now)) return;
+        keeps_all = now != nullptr && without(old->upstreams, now->upstreams).empty();
+        if (!keeps_all) return;
+        service::Route widened = *old;
+        widened.upstreams = now->upstreams;
+        widened.is_held &= now->is_held;
+        widened.is_login_held &= now->is_login_held;
+        keeps_all = widened == *now;
+    };
+    side_by_side(routes_of(before), routes_of(after), compare);
+    return keeps_all;
+}
+
 bool hands_over(const Routes& before, const Routes& after) {
     using Place = std::pair<Endpoint, std::string_view>;  ///< With the application's name.
     std::vector<Place> left;

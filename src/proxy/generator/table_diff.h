@@ -18,6 +18,10 @@ using Routes = std::vector<const service::Route*>;  ///< Sorted. The table must 
 /// Whether `after` has a route that `before` lacks.
 [[nodiscard]] bool adds_route(const Routes& before, const Routes& after);
 
+/// Whether `after` differs at most by further routes and upstreams, and by holds that have ended.
+[[nodiscard]] bool only_adds(const service::RoutingTable& before,
+                             const service::RoutingTable& after);
+
 /// Whether `after` gives an upstream of `before` to another application: until it is in force,
 /// requests for the one reach the other.
 [[nodiscard]] bool hands_over(const Routes& before, const Routes& after);

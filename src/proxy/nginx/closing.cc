@@ -9,8 +9,8 @@
 namespace scrimp::proxy {
 
 bool closes_before_reload(const RenderOptions& options) {
-    return nginx_version(options) < nginx_keeping_idle && !options.hold_socket.empty() &&
-           !options.is_cache_origin;
+    return nginx_version(options) < nginx_keeping_idle && !options.has_handover &&
+           !options.hold_socket.empty() && !options.is_cache_origin;
 }
 
 std::size_t write_closing_maps(Text& text, const RenderOptions& options) {

@@ -1,8 +1,9 @@
 // Asks HTTP/1.1 clients to close their connections shortly before a reload.
 //
-// Before 1.27.4, an exiting worker closes its idle connections at once. A client may be sending a
-// POST at that moment, and must not repeat it. So the node first creates a file that has the name
-// of the running generation. While it exists, that generation's responses have `Connection: close`.
+// Before 1.27.4 and without our module, an exiting worker closes its idle connections at once. A
+// client may be sending a POST at that moment, and must not repeat it. So the node first creates a
+// file that has the name of the running generation. While it exists, that generation's responses
+// have `Connection: close`.
 #pragma once
 
 #include <cstddef>

@@ -149,10 +149,10 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
 }
 
 void write_connection_lifetime(Text& text, const RenderOptions& options) {
-    constexpr std::uint32_t limits_lifetime_since = 1'019'010;
+    if (options.has_handover) return;
     if (nginx_version(options) >= nginx_keeping_idle) {
-        text.line("keepalive_min_timeout 5s;");
-    } else if (nginx_version(options) >= limits_lifetime_since) {
+        text.line(fmt::format("keepalive_min_timeout {};", nginx_time(handover_time)));
+    } else if (nginx_version(options) >= nginx_limiting_lifetime) {
         // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
         // reload. That connection would keep the former guards and backends for an hour.
         // A shorter time in the http block is copied, so that its removal cannot lift the limit.

@@ -43,6 +43,8 @@ inline constexpr std::uint32_t nginx_with_http2_directive = 1'025'001;
 /// nginx 1.27.4, the first whose exiting workers can keep recently used connections open. A client
 /// may be sending a request at that moment, and could not know whether a POST was received.
 inline constexpr std::uint32_t nginx_keeping_idle = 1'027'004;
+/// The first version with keepalive_time.
+inline constexpr std::uint32_t nginx_limiting_lifetime = 1'019'010;
 
 /// nginx 1.29.0, the first that knows 103 Early Hints. It drops them unless told otherwise.
 inline constexpr std::uint32_t nginx_with_early_hints = 1'029'000;

@@ -445,6 +445,17 @@ TEST(NginxTls, renews_connections_only_where_they_could_outlive_a_reload) {
     }
 }
 
+TEST(NginxTls, leaves_kept_connections_to_the_handover_module) {
+    auto options = options_with({});
+    options.hold_socket = "/run/hold.sock";
+    for (const bool has_handover : {false, true}) {
+        options.has_handover = has_handover;
+        const std::string text = render_nginx(table_of({{443, "a.example"}}), options)->text;
+        for (const char* const words : {"keepalive_time ", "$scrimp_closing_file"})
+            EXPECT_EQ(text.find(words) == std::string::npos, has_handover) << words;
+    }
+}
+
 TEST(NginxTls, copies_only_a_shorter_connection_lifetime_of_the_operator) {
     auto options = options_with({});
     options.proxy_version = 1'022'001;

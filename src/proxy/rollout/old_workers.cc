@@ -40,6 +40,11 @@ bool lacks_memory(const OldWorkers& workers) {
     return workers.generation_bytes > 0 && workers.free_bytes < reload_bytes(workers);
 }
 
+bool must_end_overdue(const OldWorkers& workers) {
+    return workers.overdue_workers > 0 &&
+           (workers.used_bytes >= workers.machine_bytes / 10 || lacks_memory(workers));
+}
+
 bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config, WaitingChange change,
                    Duration waited) {
     if ((change.removes || change.adds_site) && waited >= important_wait_max) return false;

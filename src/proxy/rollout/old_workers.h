@@ -25,6 +25,9 @@ struct WaitingChange {
 /// Whether old workers exist, and too little memory is free for another reload.
 [[nodiscard]] bool lacks_memory(const OldWorkers& workers);
 
+/// Overdue workers stay only while all old workers need less than a tenth of the memory.
+[[nodiscard]] bool must_end_overdue(const OldWorkers& workers);
+
 /// Whether a change that has `waited` so long waits on.
 [[nodiscard]] bool must_wait_for(const OldWorkers& workers, const RolloutConfig& config,
                                  WaitingChange change, Duration waited);

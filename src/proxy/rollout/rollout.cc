@@ -115,6 +115,7 @@ struct Rollout::State {
     std::vector<service::Domain> foreign{};
     std::optional<std::vector<std::uint16_t>> foreign_ports{};
     std::uint32_t request_capacity = context.config.options.request_capacity;
+    bool has_handover = context.config.options.has_handover;
     CaDirectory ca_directory{};
     std::vector<Endpoint> relayed{};
     service::Shared<service::FolderAccessMap> folders{};
@@ -214,6 +215,7 @@ void Rollout::State::begin_table(Instant now, Instant begun_at,
     source.folders = folders;
     options.foreign_ports = foreign_ports;
     options.request_capacity = request_capacity;
+    options.has_handover = has_handover;
     options.uses_ca_directory = should_use_ca_directory(ca_directory, *source.table);
     if (source.table == table) options.container_endpoints = container_endpoints;
     away.update(begun_at, context.served.source.routes, source.routes, options);
@@ -388,6 +390,10 @@ void Rollout::set_foreign(std::vector<service::Domain> domains,
 
 void Rollout::set_request_capacity(std::uint32_t capacity) {
     state_->request_capacity = capacity;
+}
+
+void Rollout::set_handover(bool has_handover) {
+    state_->has_handover = has_handover;
 }
 
 void Rollout::set_ca_directory(CaDirectory directory) {

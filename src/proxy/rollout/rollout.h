@@ -155,6 +155,8 @@ class Rollout {
                      std::optional<std::vector<std::uint16_t>> ports = {});
     /// Sets RenderOptions::request_capacity for the next rollout.
     void set_request_capacity(std::uint32_t capacity);
+    /// Sets RenderOptions::has_handover for the next rollout.
+    void set_handover(bool has_handover);
     /// Decides RenderOptions::uses_ca_directory, from the next rollout on.
     void set_ca_directory(CaDirectory directory);
     /// Sets RenderOptions::relayed for the next rollout.

@@ -19,8 +19,12 @@ inline constexpr std::size_t verdicts_count = 5;
 
 /// Workers that a reload has replaced, and that still serve their open connections.
 struct OldWorkers {
-    std::uint32_t generations = 0;
+    std::uint32_t generations = 0;  ///< Without the overdue workers, like the next one.
     std::uint32_t workers = 0;
+    /// Those that our nginx module has kept beyond four hours. They never delay a reload.
+    std::uint32_t overdue_workers = 0;
+    std::uint64_t used_bytes = 0;        ///< By all of them.
+    std::uint64_t machine_bytes = 0;     ///< The machine's memory, or the proxy's limit.
     std::uint64_t generation_bytes = 0;  ///< What one more would take; 0 if that is not known.
     std::uint64_t free_bytes = 0;        ///< What the proxy can still take, if the above is known.
     friend bool operator==(const OldWorkers&, const OldWorkers&) = default;

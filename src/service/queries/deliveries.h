@@ -25,8 +25,8 @@ namespace scrimp::service {
 
 /// A balancer that restarts, or whose machine is busy, answers again within this time.
 inline constexpr Duration balancer_silence_longest = std::chrono::seconds{10};
-/// An ordinary change is served within this time, and is not worth a warning before.
-inline constexpr Duration delivery_overdue_after = std::chrono::seconds{5};
+/// An ordinary change is served within this time, including the handover of kept connections.
+inline constexpr Duration delivery_overdue_after = std::chrono::seconds{10};
 
 struct AskDelivery {
     enum class Way : std::uint8_t {

@@ -1,6 +1,7 @@
 #include "service/queries/served_tables.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "problems/proxy_kinds.h"
@@ -8,23 +9,50 @@
 namespace scrimp::service {
 namespace {
 
-Delivery still_loading(const ProxyCondition& proxy) {
-    return pending_delivery(proxy.balancer + " is still loading the change.");
-}
-
-Delivery served_unless_silent(const ProxyCondition& proxy) {
-    return proxy.silence ? Delivery{Delivery::State::Stuck, proxy.silence} : Delivery{};
-}
+constexpr Duration replaced_workers_interval = std::chrono::milliseconds{200};
+/// The note about former guards is for the command that has tightened them.
+constexpr Duration former_guards_note_time = std::chrono::seconds{10};
 
 }  // namespace
 
+Delivery ServedTables::still_loading(const ProxyCondition& proxy) const {
+    const bool awaits_workers =
+        !overlapping_.empty() && overlapping_.front().replacement.kind != Replacement::Kind::Adds;
+    return pending_delivery(
+        proxy.balancer + (awaits_workers ? " is moving open connections to the new configuration."
+                                         : " is still loading the change."));
+}
+
+Delivery ServedTables::served_unless_silent(const ProxyCondition& proxy) const {
+    if (proxy.silence) return {Delivery::State::Stuck, proxy.silence};
+    if (former_guards_.empty()) return {};
+    return {.note = "on " + proxy.balancer +
+                    ", connections that were already open can pass the former guard " +
+                    former_guards_};
+}
+
 void ServedTables::handle_accepted(Instant now, std::optional<std::uint64_t> revision,
-                                   const std::string& generation) {
+                                   const std::string& generation, Replacement replacement) {
     failure_.reset();
+    // An unrelated later command does not repeat the note.
+    if (generation != served_.generation) former_guards_.clear();
     const Accepted& before = overlapping_.empty() ? served_ : overlapping_.back();
     // The same text again starts no new workers.
-    const Instant served_at = before.generation == generation ? before.served_at : now + overlap_;
-    overlapping_.push_back({revision, generation, served_at});
+    overlapping_.push_back(before.generation == generation
+                               ? Accepted{revision, generation, now, now}
+                               : Accepted{revision, generation, now, now + overlap_, replacement});
+    handle_deadline(now);
+}
+
+void ServedTables::handle_workers(Instant now, bool take_requests,
+                                  const std::string& late_requests) {
+    Accepted& first = overlapping_.front();
+    first.due = take_requests ? now + replaced_workers_interval : now;
+    if (take_requests) return;
+    if (std::exchange(first.replacement, {}).kind == Replacement::Kind::TightensGuards) {
+        former_guards_ = late_requests;
+        former_guards_until_ = now + former_guards_note_time;
+    }
     handle_deadline(now);
 }
 
@@ -37,15 +65,25 @@ void ServedTables::handle_retry() {
 }
 
 void ServedTables::handle_deadline(Instant now) {
-    while (next_deadline() <= now) {
-        served_ = std::move(overlapping_.front());
+    if (now >= former_guards_until_) {
+        former_guards_.clear();
+        former_guards_until_ = never;
+    }
+    while (!overlapping_.empty() && overlapping_.front().due <= now) {
+        Accepted& first = overlapping_.front();
+        if (first.replacement.kind != Replacement::Kind::Adds) {
+            first.due = never;
+            return actions_.add(
+                CheckReplacedWorkers{first.replacement.begun_at, first.accepted_at});
+        }
+        served_ = std::move(first);
         overlapping_.pop_front();
-        actions_.add({});
+        actions_.add(OverlapEnded{});
     }
 }
 
 Instant ServedTables::next_deadline() const {
-    return overlapping_.empty() ? never : overlapping_.front().served_at;
+    return std::min(former_guards_until_, overlapping_.empty() ? never : overlapping_.front().due);
 }
 
 std::optional<std::uint64_t> ServedTables::revision(const ProxyCondition& proxy) const {

@@ -42,6 +42,32 @@ TEST_F(ServedTablesTest, a_table_is_served_after_the_overlap_which_later_tables_
     EXPECT_EQ(of(std::nullopt), Pending);
 }
 
+TEST_F(ServedTablesTest, a_change_waits_until_old_workers_take_no_request) {
+    const Instant begun = now - 1s;
+    tables.handle_accepted(now, 2, "b", {Replacement::Kind::Changes, begun});
+    tables.handle_accepted(now, 3, "b");
+    for (const bool take_requests : {true, false}) {
+        while (tables.poll_action()) continue;
+        pass(2s);
+        EXPECT_EQ(std::get<CheckReplacedWorkers>(tables.poll_action().value()).begun_at, begun);
+        EXPECT_EQ(of(2), Pending);
+        EXPECT_EQ(tables.revision(proxy), 1U);
+        tables.handle_workers(now, take_requests, "for a minute");
+    }
+    EXPECT_EQ(tables.of_table(3, proxy), Delivery());
+}
+
+TEST_F(ServedTablesTest, a_tightened_guard_names_the_time_of_late_requests) {
+    proxy.balancer = "lb";
+    tables.handle_accepted(now, 2, "b", {Replacement::Kind::TightensGuards, now});
+    pass(2s);
+    tables.handle_workers(now, false, "for a minute");
+    EXPECT_EQ(tables.of_table(2, proxy).note,
+              "on lb, connections that were already open can pass the former guard for a minute");
+    pass(1min);
+    EXPECT_EQ(tables.of_table(2, proxy), Delivery());
+}
+
 TEST_F(ServedTablesTest, the_same_text_needs_no_overlap_of_its_own) {
     tables.handle_accepted(now, 2, "a");
     EXPECT_EQ(of(2), Served);

@@ -139,6 +139,17 @@ bool locks_out(const Options& before, const Options& after) {
     return !keys.empty();
 }
 
+bool tightens_guards(std::shared_ptr<const RoutingTable> before,
+                     std::shared_ptr<const RoutingTable> after) {
+    bool tightens = !std::ranges::includes(*before->bans, *after->bans);
+    const auto compare = [&tightens](const ReceivingSite& old, const ReceivingSite* now, auto) {
+        tightens |= now != nullptr && !old.matcher->is_closed() && !now->matcher->is_closed() &&
+                    locks_out(*old.guard, *now->guard);
+    };
+    visit_receivers({std::move(before)}, {}, {std::move(after)}, compare);
+    return tightens;
+}
+
 LockoutWatch::LockoutWatch(ServedSites served, const std::vector<SiteConnections>& former)
     : served_(std::move(served)), last_guards_(guards_by_site(served_.guarded_closed)) {
     for (const SiteConnections& each : former) former_[each.site][each.target] = each.until;

@@ -26,6 +26,10 @@ namespace scrimp::service {
 /// Returns true if the guards of `after` may reject a client that those of `before` allow.
 [[nodiscard]] bool locks_out(const Options& before, const Options& after);
 
+/// The same for any URL that both tables serve, and for the bans.
+[[nodiscard]] bool tightens_guards(std::shared_ptr<const RoutingTable> before,
+                                   std::shared_ptr<const RoutingTable> after);
+
 /// The routing table that a proxy serves, and what the table itself does not say.
 struct ServedSites {
     std::shared_ptr<const RoutingTable> table{};

@@ -4,9 +4,24 @@
 #include <utility>
 
 namespace scrimp::service {
+namespace {
+
+/// Returns true if the proxy forwards the application's requests to one of the endpoints directly.
+bool is_forwarded_to(std::span<const Route> routes, const std::string& name,
+                     const std::set<Endpoint>& endpoints) {
+    return std::ranges::any_of(routes, [&](const Route& route) {
+        return !route.is_held && route.application.name.folded() == name &&
+               std::ranges::any_of(route.upstreams, [&endpoints](const Upstream& each) {
+                   return endpoints.contains(each.endpoint);
+               });
+    });
+}
+
+}  // namespace
 
 void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
-                             std::span<const UpstreamStatus> statuses) {
+                             std::span<const UpstreamStatus> statuses, std::uint64_t revision,
+                             std::span<const Route> accepted) {
     std::map<std::string, std::set<Endpoint>> held;
     for (const Route& route : routes) {
         if (!route.is_held) continue;
@@ -16,7 +31,10 @@ void HoldGate::set_upstreams(Instant now, std::span<const Route> routes,
     // Requests that wait for an abandoned address must fail: another container may have it by now.
     std::set<std::string> failed;
     for (auto& [name, endpoints] : held) {
-        std::set<Endpoint>& known = restarts_[name].endpoints;
+        const auto [restart, is_new] = restarts_.try_emplace(name);
+        if (is_new && is_forwarded_to(accepted, name, endpoints))
+            restart->second.closes_with = revision;
+        std::set<Endpoint>& known = restart->second.endpoints;
         const auto is_known = [&known](const Endpoint& each) { return known.contains(each); };
         if (!known.empty() && std::ranges::none_of(endpoints, is_known)) {
             failed.insert(name);
@@ -76,7 +94,7 @@ std::optional<Duration> HoldGate::hold_time(std::span<const std::string> names) 
     std::optional<Duration> longest;
     for (const std::string& name : names) {
         const auto found = restarts_.find(name);
-        if (found == restarts_.end()) continue;
+        if (found == restarts_.end() || (served_ && *served_ < found->second.closes_with)) continue;
         longest = std::max(longest.value_or(Duration{}), found->second.hold_time);
     }
     return longest;

@@ -4,6 +4,9 @@
 // request when the gate has released it. The gate is not a guard: it releases every request whose
 // application is not being deployed, so an outdated proxy configuration keeps working.
 //
+// A deployment runs its command only when every request comes through the gate, which can take
+// seconds after a reload. Until then the application is still running, so the gate stays open.
+//
 // Waiting requests are released in order and at a steady pace, because an application that has just
 // started may have a short listen queue.
 //
@@ -50,8 +53,12 @@ struct HoldEnded {
 class HoldGate {
   public:
     /// Takes the registry's routes and statuses, which must be of the same revision.
+    /// `accepted` are the routes that the proxy has at this moment.
     void set_upstreams(Instant now, std::span<const Route> routes,
-                       std::span<const UpstreamStatus> statuses);
+                       std::span<const UpstreamStatus> statuses, std::uint64_t revision = 0,
+                       std::span<const Route> accepted = {});
+    /// Takes ServedTables::revision(). If there is none, every deployment closes the gate at once.
+    void set_served(std::optional<std::uint64_t> revision) { served_ = revision; }
     /// A request needs all `applications`, given by their folded names. It is rejected if it would
     /// have to wait while `limit` others do. Exactly one HoldEnded follows, unless it is cancelled.
     void handle_request(Instant now, HoldId id, std::vector<std::string> applications,
@@ -70,6 +77,7 @@ class HoldGate {
         Duration hold_time{};
         std::set<Endpoint> endpoints{};  ///< Where the proxy will send the waiting requests.
         Instant ends_at = never;         ///< Set while only some of them are back.
+        std::uint64_t closes_with = 0;   ///< The gate is open until this table is served.
     };
     struct Request {
         HoldId id;
@@ -84,6 +92,7 @@ class HoldGate {
     std::map<std::string, Restart> restarts_;  ///< By the application's folded name.
     std::vector<Request> waiting_;             ///< In order of arrival, like `released_`.
     std::deque<HoldId> released_;
+    std::optional<std::uint64_t> served_;
     Instant release_at_ = Instant::min();
     ActionQueue<HoldEnded> actions_;
 };

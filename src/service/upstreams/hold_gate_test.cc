@@ -66,6 +66,30 @@ TEST_F(HoldGateTest, releases_requests_of_applications_that_are_not_being_deploy
     EXPECT_EQ(run(), (Ends{released(1), released(2), released(3)}));
 }
 
+TEST_F(HoldGateTest, stays_open_until_every_request_comes_through_it) {
+    const std::vector<Route> accepted = routes;
+    routes[shop].is_held = true;
+    statuses[shop].condition = deploying_condition(30s);
+    gate.set_served(6);
+    gate.set_upstreams(now, routes, statuses, 7, accepted);
+    request(1);
+    EXPECT_EQ(run(), Ends{released(1)});
+    gate.set_served(7);
+    request(2);
+    EXPECT_EQ(run(1s), Ends{});
+}
+
+TEST_F(HoldGateTest, closes_at_once_for_a_backend_that_was_already_drained) {
+    std::vector<Route> accepted = routes;
+    accepted[shop].upstreams = routes[auth].upstreams;
+    routes[shop].is_held = true;
+    statuses[shop].condition = deploying_condition(30s);
+    gate.set_served(6);
+    gate.set_upstreams(now, routes, statuses, 7, accepted);
+    request(1);
+    EXPECT_EQ(run(1s), Ends{});
+}
+
 TEST_F(HoldGateTest, releases_waiting_requests_in_order_and_one_at_a_time) {
     set(shop, deploying_condition(30s));
     request(1);

@@ -81,6 +81,22 @@ struct DivertedLog {
     runtime::SharedDescriptor file;   ///< The file at `path`, open for appending.
 };
 
+/// One of the workers that accept the proxy's new connections.
+struct CurrentWorker {
+    pid_t id = 0;               ///< Zero if none was found.
+    bool has_handover = false;  ///< See RenderOptions.
+};
+
+/// The workers that a reload has replaced.
+struct ReplacedWorkers {
+    bool take_requests = false;  ///< They are about to stop, so a change can wait for that.
+    /// Completes "they can take requests". It is set for workers that do not hand over.
+    std::string late_requests{};
+};
+
+/// Which old workers Engine::reclaim_memory() may end.
+enum class Reclaim : bool { Any, Overdue };
+
 /// The size at which EngineTraits::request_log is rotated. Twice as much of a log is searched.
 inline constexpr std::int64_t request_log_bytes_max = 32 << 20;
 
@@ -179,9 +195,23 @@ class Engine {
         const CheckRequest& /*paths*/) const {
         return {};
     }
-    /// Ends the oldest workers of the proxy on `port` until there is enough memory for a reload.
-    /// Their connections are closed. Does nothing if there is enough memory already.
-    [[nodiscard]] virtual Result<void> reclaim_memory(std::uint16_t /*port*/) const { return {}; }
+    /// Ends the oldest workers of the proxy on `port` until proxy::rollout::lacks_memory(), or
+    /// must_end_overdue(), is false. Their connections are closed.
+    [[nodiscard]] virtual Result<void> reclaim_memory(std::uint16_t /*port*/,
+                                                      Reclaim /*which*/) const {
+        return {};
+    }
+    /// Returns `known` without a search, as long as that worker is current.
+    [[nodiscard]] virtual CurrentWorker current_worker(const CurrentWorker& /*known*/) const {
+        return {};
+    }
+    /// Looks at the workers that started before a rollout, in milliseconds since the boot. The
+    /// proxy, of this `version`, has confirmed that rollout `since_reload` ago.
+    [[nodiscard]] virtual ReplacedWorkers replaced_workers(std::uint64_t /*started_by*/,
+                                                           Duration /*since_reload*/,
+                                                           std::uint32_t /*version*/) const {
+        return {};
+    }
     /// The workers from before a reload, of the proxy that listens on `port`.
     [[nodiscard]] virtual proxy::OldWorkers count_old_workers(std::uint16_t /*port*/) const {
         return {};

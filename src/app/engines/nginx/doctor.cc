@@ -9,6 +9,7 @@
 #include "app/engines/nginx/config.h"
 #include "app/engines/nginx/conflicts.h"
 #include "app/engines/nginx/sites.h"
+#include "app/engines/nginx/workers.h"
 #include "proxy/nginx/underscores.h"
 #include "text/text_format.h"
 
@@ -65,6 +66,18 @@ void add_conflicts(const std::string& stream, const NginxSurvey& survey, admin::
     }
 }
 
+/// An nginx without the module works, and its owner can rarely change that, so this is no warning.
+void add_handover(admin::ProxyFacts& facts) {
+    const CurrentWorker worker = choose_current(find_nginx_workers());
+    if (worker.id == 0) return;
+    facts.conflicts.push_back(
+        {"handover", admin::Verdict::Ok,
+         worker.has_handover
+             ? "nginx has the handover module, so a reload loses no request"
+             : "nginx runs without the handover module, so a reload can lose a request; the "
+               "package scrimplb-nginx has the module for the nginx of Debian 12 and 13"});
+}
+
 void add_hidden_sites(const proxy::RenderOptions& web, admin::ProxyFacts& facts) {
     std::set<std::string> ours;
     for (const NginxDirective& names :
@@ -105,6 +118,7 @@ void examine_nginx(const LoadBalancerConfig& given, const std::string& main, std
     facts.reads_target = survey->reads_target;
     facts.bounds_old_workers = survey->bounds_old_workers;
     facts.old_workers_remedy = "put 'worker_shutdown_timeout 4h;' into its main block";
+    add_handover(facts);
     add_conflicts(stream, *survey, facts);
     add_hidden_sites(given.render, facts);
 }

@@ -11,6 +11,7 @@
 #include "app/engines/nginx/connection_limit.h"
 #include "app/engines/nginx/doctor.h"
 #include "app/engines/nginx/error_log.h"
+#include "app/engines/nginx/handover.h"
 #include "app/engines/nginx/log_links.h"
 #include "app/engines/nginx/setup.h"
 #include "app/engines/nginx/sites.h"
@@ -157,8 +158,17 @@ class NginxEngine final : public Engine {
         return nginx_shared_logs(paths);
     }
 
-    Result<void> reclaim_memory(std::uint16_t port) const override {
-        return end_oldest_nginx_workers(port);
+    Result<void> reclaim_memory(std::uint16_t port, Reclaim which) const override {
+        return end_oldest_nginx_workers(port, which);
+    }
+
+    CurrentWorker current_worker(const CurrentWorker& known) const override {
+        return is_current_nginx_worker(known.id) ? known : choose_current(find_nginx_workers());
+    }
+
+    ReplacedWorkers replaced_workers(std::uint64_t started_by, Duration since_reload,
+                                     std::uint32_t version) const override {
+        return judge_replaced(find_nginx_workers(), started_by, since_reload, version);
     }
 
     proxy::OldWorkers count_old_workers(std::uint16_t port) const override {

@@ -31,90 +31,106 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view master_title = "nginx: master process";
-constexpr std::string_view old_worker_title = "nginx: worker process is shutting down";
 
-/// In ticks of 10 ms (_SC_CLK_TCK is 100 on every Linux). A busy master needs half of this to start
-/// a generation, and the time between two reloads is longer.
-constexpr std::uint64_t generation_gap_ticks = 8;
+/// A busy master needs half of this to start a generation, and the time between two reloads is
+/// longer.
+constexpr std::uint64_t generation_gap_ms = 80;
 
 /// What a worker allocates at its start for 4,096 connections.
 constexpr std::uint64_t new_worker_bytes = 2 << 20;
 /// A worker exits and frees its memory within this time after SIGTERM.
 constexpr std::chrono::milliseconds worker_exit_time{200};
 
-struct WorkerProcess {
-    pid_t id = 0;
-    pid_t parent = 0;
-    std::uint64_t started = 0;  ///< In ticks since boot.
-};
-
 /// Reads the parent and start time from /proc/PID/stat. The process name before them, in brackets,
 /// may contain any character.
-WorkerProcess read_worker(const fs::path& folder) {
+NginxWorker read_worker(const fs::path& folder) {
     std::ifstream in(folder / "stat");
     std::string line;
     std::getline(in, line);
-    WorkerProcess process;
+    NginxWorker process;
     const auto name_end = line.rfind(')');
     if (name_end == std::string::npos) return process;
     std::istringstream(line) >> process.id;
     std::istringstream fields(line.substr(name_end + 1));
     std::string skipped;
-    fields >> skipped >> process.parent;
+    fields >> skipped >> process.master;
     constexpr int between = 17;  // From the parent, field 4, to the start time, field 22.
     for (int i = 0; i < between; ++i) fields >> skipped;
-    fields >> process.started;
+    fields >> process.started_at;
+    process.started_at *= 10;  // _SC_CLK_TCK is 100 on every Linux.
     return process;
 }
 
-bool has_title(const fs::path& process, std::string_view title) {
+std::string title_of(const fs::path& process) {
     const std::vector<std::string> words = command_line_of(process);
-    return !words.empty() && words.front().starts_with(title);
+    return words.empty() ? "" : words.front();
 }
 
 /// Whether this is a real master, run by root or by us. Any user can give a process the title of an
 /// old worker, and false old workers would delay reloads.
 bool is_master(pid_t process) {
     const fs::path folder = fs::path("/proc") / std::to_string(process);
-    if (!has_title(folder, master_title)) return false;
+    if (!title_of(folder).starts_with(master_title)) return false;
     const auto owner = owner_of(folder);
     return owner && (owner->user == 0 || owner->user == geteuid());
 }
 
 /// By master.
-std::map<pid_t, std::vector<WorkerProcess>> find_old_workers() {
-    std::map<pid_t, std::vector<WorkerProcess>> found;
-    for (const fs::path& folder : find_local_processes("nginx", NameMatch::Prefix)) {
-        if (!has_title(folder, old_worker_title)) continue;
-        const WorkerProcess process = read_worker(folder);
-        if (process.parent != 0) found[process.parent].push_back(process);
+std::map<pid_t, std::vector<NginxWorker>> find_old_workers() {
+    std::map<pid_t, std::vector<NginxWorker>> found;
+    for (const NginxWorker& worker : find_nginx_workers()) {
+        if (worker.is_old()) found[worker.master].push_back(worker);
     }
-    std::erase_if(found, [](const auto& each) { return !is_master(each.first); });
     return found;
 }
 
 /// A new generation costs a copy of the master's configuration, and the tables of its workers. The
 /// size of an old worker says nothing about that, because it consists mostly of connection buffers.
-proxy::OldWorkers count_generations(pid_t master, std::vector<WorkerProcess> workers) {
-    std::ranges::sort(workers, {}, &WorkerProcess::started);
+proxy::OldWorkers count_generations(pid_t master, std::vector<NginxWorker> workers) {
+    std::ranges::sort(workers, {}, &NginxWorker::started_at);
     const runtime::Memory memory;
-    proxy::OldWorkers counted;
+    proxy::OldWorkers counted{.machine_bytes = memory.limit_for(master).value_or(0)};
     std::uint64_t before = 0;
-    for (const WorkerProcess& worker : workers) {
-        if (counted.workers == 0 || worker.started - before > generation_gap_ticks)
+    for (const NginxWorker& worker : workers) {
+        counted.used_bytes += memory.used_by(worker.id);
+        if (worker.stage == WorkerStage::Overdue) {
+            ++counted.overdue_workers;
+            continue;
+        }
+        if (counted.workers == 0 || worker.started_at - before > generation_gap_ms)
             ++counted.generations;
         ++counted.workers;
-        before = worker.started;
+        before = worker.started_at;
     }
     if (const auto left = memory.left_for(master)) {
-        counted.generation_bytes =
-            memory.used_by(master) + new_worker_bytes * counted.workers / counted.generations;
+        const std::uint32_t each = counted.workers == 0 ? 1 : counted.workers / counted.generations;
+        counted.generation_bytes = memory.used_by(master) + new_worker_bytes * each;
         counted.free_bytes = *left;
     }
     return counted;
 }
 
 }  // namespace
+
+std::vector<NginxWorker> find_nginx_workers() {
+    std::vector<NginxWorker> found;
+    std::map<pid_t, bool> masters;
+    for (const fs::path& folder : find_local_processes("nginx", NameMatch::Prefix)) {
+        const std::optional<WorkerStage> stage = parse_worker_title(title_of(folder));
+        if (!stage) continue;
+        NginxWorker worker = read_worker(folder);
+        worker.stage = *stage;
+        const auto [master, is_new] = masters.try_emplace(worker.master);
+        if (is_new) master->second = is_master(worker.master);
+        if (master->second) found.push_back(worker);
+    }
+    return found;
+}
+
+bool is_current_nginx_worker(pid_t process) {
+    const auto stage = parse_worker_title(title_of(fs::path("/proc") / std::to_string(process)));
+    return stage && *stage < WorkerStage::Exiting;
+}
 
 std::vector<pid_t> find_nginx_masters(const std::string& path) {
     std::vector<pid_t> masters;
@@ -149,6 +165,9 @@ proxy::OldWorkers count_old_nginx_workers(std::uint16_t port) {
         const proxy::OldWorkers counted = count_generations(master, workers);
         all.generations += counted.generations;
         all.workers += counted.workers;
+        all.overdue_workers += counted.overdue_workers;
+        all.used_bytes += counted.used_bytes;
+        all.machine_bytes = counted.machine_bytes;
         if (counted.generation_bytes > all.generation_bytes) {
             all.generation_bytes = counted.generation_bytes;
             all.free_bytes = counted.free_bytes;
@@ -165,15 +184,17 @@ proxy::OldWorkers count_old_nginx_workers(std::uint16_t port) {
     return known || !holders.empty() ? ours : all;
 }
 
-Result<void> end_oldest_nginx_workers(std::uint16_t port) {
+Result<void> end_oldest_nginx_workers(std::uint16_t port, Reclaim which) {
     const auto holders = find_port_holders({{.number = port}});
     if (holders.empty())
         return fail("cannot end nginx's old workers: that needs root, or activation-socket");
     for (auto& [master, workers] : find_old_workers()) {
         if (std::ranges::find(holders, master, &PortHolder::pid) == holders.end()) continue;
-        std::ranges::sort(workers, std::greater(), &WorkerProcess::started);
-        while (!workers.empty() &&
-               proxy::rollout::lacks_memory(count_generations(master, workers))) {
+        // An overdue worker is older than any other.
+        std::ranges::sort(workers, std::greater(), &NginxWorker::started_at);
+        const auto must_end = which == Reclaim::Overdue ? proxy::rollout::must_end_overdue
+                                                        : proxy::rollout::lacks_memory;
+        while (!workers.empty() && must_end(count_generations(master, workers))) {
             if (kill(workers.back().id, SIGTERM) != 0 && errno != ESRCH)
                 return fail(std::string("cannot end nginx's old workers: ") + std::strerror(errno));
             workers.pop_back();
@@ -211,7 +232,12 @@ std::optional<ShutdownTimeout> find_shutdown_timeout(const std::string& main,
 }
 
 std::optional<Problem> find_ending_connections(const ReloadedNginx& nginx) {
-    if (count_old_nginx_workers(nginx.port).workers == 0) return std::nullopt;
+    const auto has_outlived = [](const NginxWorker& each) {
+        return each.is_old() && each.stage != WorkerStage::Leaving;
+    };
+    if (count_old_nginx_workers(nginx.port).workers == 0 ||
+        std::ranges::none_of(find_nginx_workers(), has_outlived))
+        return std::nullopt;
     const auto timeout = find_shutdown_timeout(nginx.main, nginx.target);
     if (!timeout || timeout->duration >= short_shutdown_timeout) return std::nullopt;
     return Problem{&problems::proxy_limitation, timeout->file,

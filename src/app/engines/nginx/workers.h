@@ -1,7 +1,6 @@
-// Finds the old nginx workers that are alive after reloads, and their connections, in /proc.
-// nginx sets the title of a worker that only finishes its connections to "worker process is
-// shutting down". Every user may read titles, unless /proc hides other users' processes; then the
-// count is 0.
+// Finds nginx's workers in /proc, and ends old ones. A worker's title says whether it is old
+// (handover.h). Every user may read titles, unless /proc hides other users' processes; then there
+// seem to be no workers.
 //
 // Workers of one generation start within milliseconds of each other. nginx pauses for 100 ms after
 // each reload. So a gap between start times separates two generations.
@@ -14,10 +13,15 @@
 #include <vector>
 
 #include "app/engines/common/engine.h"
+#include "app/engines/nginx/handover.h"
 #include "base/time.h"
 #include "proxy/rollout/view.h"
 
 namespace scrimp::app {
+
+/// Returns the workers of every nginx in this machine's own network.
+[[nodiscard]] std::vector<NginxWorker> find_nginx_workers();
+[[nodiscard]] bool is_current_nginx_worker(pid_t process);
 
 /// Counts the old workers of the nginx that listens on `port`. If we may not see which process
 /// holds the port, counts those of every nginx on this host. If nothing listens there, our nginx
@@ -28,13 +32,13 @@ namespace scrimp::app {
 [[nodiscard]] std::vector<pid_t> find_nginx_masters(const std::string& path);
 
 /// See Engine::reclaim_memory().
-[[nodiscard]] Result<void> end_oldest_nginx_workers(std::uint16_t port);
+[[nodiscard]] Result<void> end_oldest_nginx_workers(std::uint16_t port, Reclaim which);
 
 // Tells which connections nginx is about to end because they have outlived a reload: WebSockets,
 // players, clients of databases, long downloads. Old workers serve them until they end, but no
 // longer than worker_shutdown_timeout.
 
-/// With this limit most of them end by themselves, and old workers do not stay for days.
+/// With this limit most of them end by themselves. Our module extends exactly this value to a week.
 inline constexpr std::string_view long_shutdown_timeout = "4h";
 /// An operator who sets at least this wants long connections to go on.
 inline constexpr Duration short_shutdown_timeout = std::chrono::hours{1};
