@@ -112,6 +112,15 @@ setup() {
     install_missing "${wanted[@]}"
     if [[ " $* " = *' aws '* ]]; then fetch_aws_tools; fi
     if [[ " $* " = *' lint '* ]]; then fetch_actionlint; fi
+    if [[ " $* " = *' test '* ]]; then fetch_nginx_headers; fi
+}
+
+# Suites build the nginx module in a network namespace, where they cannot download its headers.
+fetch_nginx_headers() {
+    command -v apt-get >/dev/null || return 0
+    install_missing debian-archive-keyring
+    nginx-module/headers build/nginx-headers/bookworm bookworm
+    nginx-module/headers build/nginx-headers/trixie trixie
 }
 
 # Unpacks Debian's PHP applications. Installing them would configure a web server and a database.
@@ -141,6 +150,9 @@ setup_suite() {
     if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
     if grep -q nextjs_blog "$@"; then fetch_npm tests/e2e/applications/nextjs_blog build/nextjs; fi
     if grep -q php-applications "$@"; then fetch_php_applications; fi
+    if [ -n "${SCRIMP_HANDOVER:-}" ] || grep -qE 'handover|harness\.container_hosts' "$@"; then
+        fetch_nginx_headers
+    fi
     if grep -q KernelGuest "$@"; then fetch_kernel; fi
     if grep -q SmallServer "$@"; then fetch_server_image; fi
 }

@@ -221,8 +221,8 @@ class NewFiles(unittest.TestCase):
         self.passes(files(".cc", ".h"), tool("clang-format"), "--dry-run", "--Werror")
 
     def test_cpp_passes_clang_tidy(self):
-        # These are compiled only against headers that are not there before an installation.
-        apart = "examples/"
+        # The examples need our installed headers, and the nginx module needs those of nginx.
+        apart = ("examples/", "nginx-module/")
         checked = [name for name in new_files(".cc", ".h") if not name.startswith(apart)]
         tests = [name for name in checked if name.endswith(("_test.cc", "_test.h"))]
         subprocess.run(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DSCRIMP_TESTS=ON",
@@ -237,6 +237,12 @@ class NewFiles(unittest.TestCase):
         for run in runs:
             with self.subTest():
                 run.result()
+
+    def test_the_nginx_module_passes_clang_tidy(self):
+        headers = ROOT / "build/nginx-headers/trixie"
+        subprocess.run([ROOT / "nginx-module/headers", headers, "trixie"], check=True)
+        flags = ["-std=c++20", *(headers / "flags").read_text(encoding="utf-8").splitlines()]
+        self.passes(flags, tool("clang-tidy"), "--quiet", *ROOT.glob("nginx-module/*.cc"), "--")
 
     def passes_clang_tidy(self, batch, checked, *checks):
         # Each of the first two takes longer than all other checks. ./dev lint --all runs them.

@@ -6,6 +6,7 @@ import struct
 
 _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 _DATA, _HEADERS, _RESET, _SETTINGS, _PING, _GOAWAY, _WINDOW_UPDATE = 0, 1, 3, 4, 6, 7, 8
+_CONTINUATION = 9
 _ACK, _END_STREAM, _END_HEADERS = 1, 1, 4
 _INITIAL_WINDOW_SIZE = 4
 _STATUS_200 = 0x88
@@ -26,14 +27,15 @@ class _Connection:
         self._input.close()
         self._socket.close()
 
-    def _request(self, method: str, path: str, flags: int, headers: dict[str, str]) -> int:
+    def _request(self, method: str, path: str, flags: int, headers: dict[str, str],
+                 end_headers: int = _END_HEADERS) -> int:
         fields = {":method": method, ":scheme": "https", ":authority": self._host, ":path": path,
                   **headers}
         # Literal header fields without indexing (RFC 7541, section 6.2.2).
         block = b"".join(b"\0" + bytes([len(name)]) + name.encode() + bytes([len(value)])
                          + value.encode() for name, value in fields.items())
         stream, self._next_stream = self._next_stream, self._next_stream + 2
-        self._send(_HEADERS, _END_HEADERS | flags, stream, block)
+        self._send(_HEADERS, end_headers | flags, stream, block)
         return stream
 
     def _receive(self) -> tuple[int, int, int, bytes]:
@@ -115,3 +117,49 @@ class Visits(_Connection):
                 body += payload if kind == _DATA else b""
                 if flags & _END_STREAM:
                     return body
+
+
+class Steps(_Connection):
+    """Requests that a test sends in parts, whether or not the server has sent a GOAWAY."""
+
+    def __init__(self, certificate: str, host: str, port: int) -> None:
+        super().__init__(certificate, host, socket.create_connection(("127.0.0.1", port), 60))
+        self._bodies: dict[int, bytes] = {}
+        self._ended: set[int] = set()
+        self._last_streams: list[int] = []
+
+    def start(self, method: str, path: str) -> int:
+        """Sends the headers, and returns the stream."""
+        return self._request(method, path, 0, {})
+
+    def finish(self, stream: int, body: bytes = b"") -> int:
+        self._send(_DATA, _END_STREAM, stream, body)
+        return stream
+
+    def start_headers(self, path: str) -> int:
+        """Sends a GET request whose header block is still open."""
+        return self._request("GET", path, _END_STREAM, {}, end_headers=0)
+
+    def finish_headers(self, stream: int) -> None:
+        self._send(_CONTINUATION, _END_HEADERS, stream, b"")
+
+    def body(self, stream: int) -> bytes:
+        """Reads until the server ends or resets the stream."""
+        while stream not in self._ended:
+            self._take_frame()
+        return self._bodies.get(stream, b"")
+
+    def next_goaway(self) -> int:
+        """Returns the highest stream that the server's next GOAWAY accepts."""
+        while not self._last_streams:
+            self._take_frame()
+        return self._last_streams.pop(0)
+
+    def _take_frame(self) -> None:
+        kind, flags, stream, payload = self._receive()
+        if kind == _GOAWAY:
+            self._last_streams.append(int.from_bytes(payload[:4], "big"))
+        if kind == _DATA:
+            self._bodies[stream] = self._bodies.get(stream, b"") + payload
+        if kind == _RESET or kind in (_HEADERS, _DATA) and flags & _END_STREAM:
+            self._ended.add(stream)

@@ -11,6 +11,7 @@ import re
 import resource
 
 from .distribution import SHUTDOWN_SECONDS, WORKER_CONNECTIONS, nginx_settings
+from .handover import build_module
 from .proxy import Proxy, read, version_of
 from .wait import reload_probes, wait_until
 
@@ -64,10 +65,13 @@ def log_option(path):
 
 
 class Nginx(Proxy):
+    """With `handover`, or SCRIMP_HANDOVER=1 in the environment, nginx loads our module."""
+
     generator = "nginx"
 
     def __init__(self, directory, workers, connections=WORKER_CONNECTIONS,
-                 shutdown_seconds=SHUTDOWN_SECONDS):
+                 shutdown_seconds=SHUTDOWN_SECONDS,
+                 handover=bool(os.environ.get("SCRIMP_HANDOVER"))):
         super().__init__(directory, "conf.d")
         self._worker_count = workers
         self.main = os.path.join(self.prefix, "nginx.conf")
@@ -78,6 +82,8 @@ class Nginx(Proxy):
         # Started by root, workers would otherwise be a user who may not enter our prefix.
         user = "user root;\n" if os.geteuid() == 0 else ""
         modules = f"load_module {STREAM_MODULE};\n" if os.path.exists(STREAM_MODULE) else ""
+        if handover:
+            modules += f"load_module {build_module()};\n"
         files = min(2 * connections, resource.getrlimit(resource.RLIMIT_NOFILE)[1])
         with open(self.main, "w", encoding="utf-8") as main:
             main.write(MAIN.format(
