@@ -18,13 +18,16 @@ namespace {
 /// Connections that finish their handshake during the handover are found at the next step.
 constexpr ngx_msec_t step_interval_ms = 100;
 /// Steps are counted instead of seconds, so that a stalled worker does not shorten the handover.
-constexpr int steps_max = 50;
+constexpr int handover_steps = 50;
+/// When nginx stops, no worker accepts the clients, and waiting would only prolong a restart.
+constexpr int stop_steps = 5;
 
 constexpr ngx_msec_t hour_ms = ngx_msec_t{3600} * 1000;
 /// `scrimplb setup` writes this worker_shutdown_timeout, which also limits a former guard.
 constexpr ngx_msec_t setup_shutdown_timeout_ms = 4 * hour_ms;
 /// After a handover, no former guard applies. The node ends old workers that need too much memory.
 constexpr ngx_msec_t extended_shutdown_timeout_ms = hour_ms * 24 * 7;
+constexpr ngx_msec_t extension_ms = ngx_msec_t{60} * 1000;
 
 /// The node reads these titles from /proc.
 char serving_title[] = "worker process (handover)";
@@ -44,9 +47,14 @@ struct Notice {
 enum class Phase { Starting, Serving, Exiting };
 
 Phase phase = Phase::Starting;
-int steps = 0;
+/// Counts the configurations that the master has loaded, in memory that its workers share.
+ngx_atomic_t* latest_generation;
+ngx_atomic_uint_t own_generation;
+int steps_left;
+ngx_msec_t exit_began_ms;
 ngx_event_t quit_check;
 ngx_event_t step_timer;
+ngx_event_t extension_timer;
 decltype(ngx_event_actions.process_events) next_process_events;
 ngx_http_output_header_filter_pt next_header_filter;
 
@@ -149,7 +157,7 @@ bool sweep_connections(void (*visit)(ngx_connection_t&)) {
 /// that began before the reload, although that response has invited another request.
 void take_step(ngx_event_t* /*timer*/) {
     ngx_exiting = 1;
-    if (steps++ < steps_max && sweep_connections(ask_to_leave)) {
+    if (steps_left-- > 0 && sweep_connections(ask_to_leave)) {
         ngx_exiting = 0;
         ngx_add_timer(&step_timer, step_interval_ms);
         return;
@@ -167,12 +175,33 @@ ngx_int_t send_last_header(ngx_http_request_t* request) {
     return result;
 }
 
-void start_shutdown_timer(ngx_cycle_t* cycle) {
-    auto* core = reinterpret_cast<ngx_core_conf_t*>(ngx_get_conf(cycle->conf_ctx, ngx_core_module));
-    if (core->shutdown_timeout == setup_shutdown_timeout_ms) {
-        core->shutdown_timeout = extended_shutdown_timeout_ms;
+ngx_core_conf_t& core_configuration() {
+    return *reinterpret_cast<ngx_core_conf_t*>(ngx_get_conf(ngx_cycle->conf_ctx, ngx_core_module));
+}
+
+/// The master renames its PID file when it starts a new program, as in a package update.
+bool is_program_replaced() {
+    return access(reinterpret_cast<const char*>(core_configuration().oldpid.data), F_OK) == 0;
+}
+
+/// A replaced master must not stay for a week, because nginx ignores the next update until it ends.
+void extend_or_shut_down(ngx_event_t* timer) {
+    if (ngx_current_msec - exit_began_ms < extended_shutdown_timeout_ms && !is_program_replaced()) {
+        ngx_add_timer(timer, extension_ms);
+        return;
     }
-    ngx_set_shutdown_timer(cycle);
+    core_configuration().shutdown_timeout = 1;
+    ngx_set_shutdown_timer(static_cast<ngx_cycle_t*>(timer->data));
+}
+
+void start_shutdown_timer(ngx_cycle_t* cycle) {
+    if (core_configuration().shutdown_timeout != setup_shutdown_timeout_ms) {
+        ngx_set_shutdown_timer(cycle);
+        return;
+    }
+    exit_began_ms = ngx_current_msec;
+    extension_timer.cancelable = 1;
+    ngx_add_timer(&extension_timer, setup_shutdown_timeout_ms);
 }
 
 /// Takes the request to quit before the worker's own loop sees it. The loop is first only if a
@@ -183,7 +212,11 @@ void check_quit(ngx_event_t* event) {
     if (!quits || phase == Phase::Exiting) return;
     phase = Phase::Exiting;
     auto* cycle = static_cast<ngx_cycle_t*>(event->data);
-    ngx_log_error(NGX_LOG_NOTICE, cycle->log, 0, "gracefully shutting down");
+    const bool has_successor = *latest_generation != own_generation || is_program_replaced();
+    steps_left = has_successor ? handover_steps : stop_steps;
+    ngx_log_error(NGX_LOG_NOTICE, cycle->log, 0,
+                  "gracefully shutting down, with a handover of %M ms",
+                  steps_left * step_interval_ms);
     ngx_close_listening_sockets(cycle);
     ngx_setproctitle(leaving_title);
     start_shutdown_timer(cycle);
@@ -208,12 +241,25 @@ ngx_int_t process_events(ngx_cycle_t* cycle, ngx_msec_t timeout_ms, ngx_uint_t f
     return result;
 }
 
+/// Runs in the master for each configuration. It never fails, because the master would then exit.
+ngx_int_t init_module(ngx_cycle_t* /*cycle*/) {
+    if (latest_generation == nullptr) {
+        void* memory = mmap(nullptr, sizeof(ngx_atomic_t), PROT_READ | PROT_WRITE,
+                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        if (memory == MAP_FAILED) return NGX_OK;
+        latest_generation = static_cast<ngx_atomic_t*>(memory);
+    }
+    *latest_generation = ++own_generation;
+    return NGX_OK;
+}
+
 ngx_int_t init_process(ngx_cycle_t* cycle) {
-    if (ngx_process != NGX_PROCESS_WORKER) return NGX_OK;
+    if (ngx_process != NGX_PROCESS_WORKER || latest_generation == nullptr) return NGX_OK;
     quit_check.handler = check_quit;
     step_timer.handler = take_step;
-    quit_check.data = step_timer.data = cycle;
-    quit_check.log = step_timer.log = cycle->log;
+    extension_timer.handler = extend_or_shut_down;
+    quit_check.data = step_timer.data = extension_timer.data = cycle;
+    quit_check.log = step_timer.log = extension_timer.log = cycle->log;
     next_process_events = ngx_event_actions.process_events;
     ngx_event_actions.process_events = process_events;
     return NGX_OK;
@@ -226,7 +272,7 @@ ngx_core_module_t context = {{sizeof(context_name) - 1, context_name}, nullptr, 
 // clang-format off
 ngx_module_t handover_module = {
     NGX_MODULE_V1, &context, nullptr, NGX_CORE_MODULE,
-    nullptr, nullptr, init_process, nullptr, nullptr, nullptr, nullptr, NGX_MODULE_V1_PADDING};
+    nullptr, init_module, init_process, nullptr, nullptr, nullptr, nullptr, NGX_MODULE_V1_PADDING};
 // clang-format on
 
 }  // namespace

@@ -21,7 +21,8 @@ arm64_packages=(g++ g++-aarch64-linux-gnu qemu-user "${library_packages[@]/%/:ar
 # The unit tests of check-haproxy run the real program, which reads the system's CA bundle.
 unit_packages=(libgtest-dev haproxy ca-certificates)
 demo_packages=(nginx libnginx-mod-stream openssl)
-package_packages=(build-essential debhelper lintian ca-certificates apt-utils gpg gpg-agent rpm)
+package_packages=(build-essential debhelper lintian ca-certificates apt-utils gpg gpg-agent rpm
+    debian-archive-keyring)
 # The full container image takes its programs from these.
 image_packages=(nginx libnginx-mod-stream s6 busybox-static ca-certificates curl iproute2 iptables
     nftables wireguard-tools wireguard-go)
@@ -58,6 +59,7 @@ declare -A suite_packages=(
     ['packaging/release']="${package_packages[*]} mmdebstrap"
     [gunicorn]='gunicorn python3-django python3-aiohttp'
     [apache2]=apache2-bin
+    [faketime]=libfaketime
     [goaccess]=goaccess
     ['real jq']=jq
     [keepalived]=keepalived
@@ -150,7 +152,7 @@ setup_suite() {
     if grep -q 'which("traefik"' "$@"; then fetch_traefik; fi
     if grep -q nextjs_blog "$@"; then fetch_npm tests/e2e/applications/nextjs_blog build/nextjs; fi
     if grep -q php-applications "$@"; then fetch_php_applications; fi
-    if [ -n "${SCRIMP_HANDOVER:-}" ] || grep -qE 'handover|harness\.container_hosts' "$@"; then
+    if [ -n "${SCRIMP_HANDOVER:-}" ] || grep -qE 'handover|harness\.container_hosts|packaging/build' "$@"; then
         fetch_nginx_headers
     fi
     if grep -q KernelGuest "$@"; then fetch_kernel; fi

@@ -7,9 +7,11 @@ BUILD contains our programs. The others come from this machine, after `./dev set
 
 import glob
 import pathlib
+import platform
 import shutil
 import subprocess
 import sys
+import tempfile
 
 from .files import AUTHORITIES, GROUP, PASSWD, libraries_of, licences_of
 
@@ -67,6 +69,19 @@ def add_programs(root: pathlib.Path, build: str) -> None:
         copy(root, path, path)
 
 
+def add_handover_module(root: pathlib.Path) -> None:
+    """The image's nginx never changes, so it needs no loader."""
+    release = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    provided = subprocess.check_output(["dpkg-query", "-W", "-f", "${Provides}", "nginx"], text=True)
+    with tempfile.TemporaryDirectory() as out:
+        subprocess.run([SOURCES / "../nginx-module/build", out, "", release], check=True)
+        module, = pathlib.Path(out).glob("nginx-abi-*.so")
+        if module.stem not in provided.split(", "):
+            sys.exit(f"This machine's nginx does not provide {module.stem}. Upgrade nginx, and "
+                     "remove build/nginx-headers.")
+        copy(root, module, "usr/lib/nginx/modules/ngx_scrimplb_handover_module.so")
+
+
 def add_hashed_authorities(root: pathlib.Path) -> None:
     """Lets nginx read single CA certificates instead of the whole bundle for `verify-backend`."""
     bundle = pathlib.Path(AUTHORITIES)
@@ -92,6 +107,7 @@ def main(build: str, out: str) -> None:
     root = pathlib.Path(out)
     add_layout(root)
     add_programs(root, build)
+    add_handover_module(root)
     add_hashed_authorities(root)
     add_scripts(root)
     # The modes must not depend on the umask with which the sources were checked out.

@@ -37,7 +37,7 @@ cd "%{buildroot}"
 mv usr/share/zsh/vendor-completions usr/share/zsh/site-functions
 mkdir usr/share/nginx
 mv etc/nginx/modules-enabled usr/share/nginx/modules
-rm -rf DEBIAN lib usr/share/lintian usr/share/doc/scrimplb-nginx
+rm -rf DEBIAN lib usr/share/lintian usr/share/doc/scrimplb-nginx usr/lib/scrimplb/nginx-module
 
 %post
 systemd-sysusers scrimplb.conf

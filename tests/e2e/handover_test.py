@@ -2,6 +2,7 @@
 before a reload, and used while the old worker is leaving or once it is done."""
 
 import contextlib
+import glob
 import http.client
 import http.server
 import os
@@ -12,12 +13,13 @@ import ssl
 import tempfile
 import threading
 import unittest
+import unittest.mock
 
 from harness.http2 import Steps
 from harness.network import free_port
 from harness.nginx import Nginx
 from harness.proxy import DOMAIN, read
-from harness.wait import wait_until
+from harness.wait import holds_for, wait_until
 
 SERVING = "nginx: worker process (handover)"
 LEAVING = "nginx: worker process is shutting down (leaving)"
@@ -36,6 +38,7 @@ server {{
         proxy_pass http://application;
         proxy_http_version 1.1;
         proxy_buffering off;
+        proxy_read_timeout 10d;
         proxy_set_header Upgrade $http_upgrade;
         proxy_set_header Connection $http_upgrade;
     }}
@@ -87,7 +90,7 @@ def rest_of(connection):
 
 
 class HandoverCase(unittest.TestCase):
-    def start(self, workers=1, events="", main="", **limits):
+    def start(self, workers=1, events="", environment={}, **limits):
         self.application = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         self.application.paths, self.application.may_finish = [], threading.Event()
         threading.Thread(target=self.application.serve_forever, daemon=True).start()
@@ -104,10 +107,12 @@ class HandoverCase(unittest.TestCase):
         port = self.application.server_port
         pathlib.Path(nginx.target).write_text(SITE.format(nginx=nginx, application=port))
         file = pathlib.Path(nginx.main)
-        file.write_text(file.read_text().replace("events {", f"events {{ {events}") + main
+        file.write_text(file.read_text().replace("events {", f"events {{ {events}")
+                        + "".join(f"env {name};\n" for name in environment)
                         + STREAMS.format(port=self.stream_port, application=port,
                                          datagrams=self.datagrams.getsockname()[1]))
-        nginx.start()
+        with unittest.mock.patch.dict(os.environ, environment):
+            nginx.start()
         self.addCleanup(lambda: self.assertNotRegex(nginx.log(), r"\[(alert|crit|emerg)\]"))
         self.addCleanup(nginx.stop)
         wait_until(lambda: list(map(title_of, nginx.workers())) == [SERVING] * workers, PATIENCE,
@@ -178,6 +183,15 @@ class Leaving(HandoverCase):
             self.assertEqual(http2.body(http2.finish(stream, b"a photo")), b"a photo")
         http2.close()
         self.wait_for_old_workers("")
+        self.assertIn("with a handover of 5000 ms", self.nginx.log())
+
+    def test_a_stop_has_a_short_handover(self):
+        self.start()
+        idle = self.http1()
+        os.kill(self.nginx.pid, signal.SIGQUIT)
+        self.assertEqual(rest_of(idle.sock), b"")
+        wait_until(lambda: not self.nginx.alive, PATIENCE, "nginx stops")
+        self.assertIn("with a handover of 500 ms", self.nginx.log())
 
     def test_requests_that_are_on_their_way_are_served(self):
         self.start()
@@ -257,13 +271,51 @@ class ShutdownTimeout(HandoverCase):
         self.assertEqual(rest_of(tunnel), b"")
         self.wait_for_old_workers("")
 
-    def test_only_the_four_hours_of_setup_become_a_week(self):
-        for hours, expected_hours in ((4, 7 * 24), (5, 5)):
-            log = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "debug.log")
-            self.start(shutdown_seconds=hours * 3600, main=f"error_log {log} debug_event;")
-            self.nginx.reload()
-            self.wait_for_old_workers("")
-            self.assertRegex(log.read_text(), rf"event timer add: \S+ {expected_hours * 3600_000}:")
+    def start_old_tunnel(self, hours):
+        """libfaketime lets the test move nginx's clock."""
+        self.clock = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "clock")
+        self.clock.write_text("+0")
+        library, = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
+        settings = {"LD_PRELOAD": library, "FAKETIME_NO_CACHE": "1",
+                    "FAKETIME_TIMESTAMP_FILE": str(self.clock)}
+        self.start(shutdown_seconds=hours * 3600, environment=settings)
+        self.old_tunnel = self.tunnel()
+        self.nginx.reload()
+        self.wait_for_old_workers(DONE)
+
+    def echoes_at(self, hours):
+        """Traffic wakes the worker, which then runs its timers."""
+        later = self.clock.with_name("later")
+        later.write_text(f"+{hours}h")
+        later.rename(self.clock)
+        with contextlib.suppress(ConnectionError):
+            self.old_tunnel.sendall(b"ping")
+            return self.old_tunnel.recv(100) == b"ping"
+        return False
+
+    def check_survives(self, hours):
+        holds_for(lambda: self.echoes_at(hours), 0.5, f"the WebSocket works after {hours} hours")
+
+    def check_ends(self, hours):
+        wait_until(lambda: not self.echoes_at(hours), PATIENCE, f"the end after {hours} hours")
+        self.wait_for_old_workers("")
+
+    def test_the_four_hours_of_setup_become_a_week(self):
+        self.start_old_tunnel(hours=4)
+        self.check_survives(5)
+        self.check_survives(7 * 24 - 1)
+        self.check_ends(7 * 24 + 1)
+
+    def test_they_remain_four_hours_after_an_update_of_nginx(self):
+        self.start_old_tunnel(hours=4)
+        pathlib.Path(self.nginx.prefix, "nginx.pid.oldbin").touch()
+        self.check_survives(3)
+        self.check_ends(5)
+
+    def test_five_hours_remain_five_hours(self):
+        self.start_old_tunnel(hours=5)
+        self.check_survives(4)
+        self.check_ends(6)
 
 
 if __name__ == "__main__":

@@ -29,6 +29,7 @@ PROGRAM_FILES = {
     "/usr/lib/scrimplb/scrimplb-conntrack", "/usr/lib/systemd/system/scrimplb-conntrack.service",
     "/usr/lib/systemd/system/scrimplb.service.d/50-conntrack.conf",
     "/usr/lib/scrimplb/scrimplb-permissions",
+    *(f"/usr/lib/scrimplb/nginx-module/{name}" for name in ("enable", "loader.so", "module.load")),
     "/usr/lib/sysusers.d/scrimplb.conf", "/usr/lib/tmpfiles.d/scrimplb.conf", NEEDRESTART,
     "/usr/share/bash-completion/completions/scrimplb",
     "/usr/share/fish/vendor_completions.d/scrimplb.fish", "/usr/share/lintian/overrides/scrimplb",
@@ -42,6 +43,7 @@ NGINX_FILES = {
 # What is no package's file: made by its scripts, and gone with a purge.
 MADE = {
     "/etc/scrimplb/keyring.json", "/var/lib/scrimplb",
+    "/etc/nginx/modules-enabled/00-scrimplb-handover.conf",
     "/etc/systemd/system/multi-user.target.wants/scrimplb.service",
     "/etc/systemd/system/multi-user.target.wants/scrimplb-boot.service",
     "/etc/systemd/system/sockets.target.wants/scrimplb-activate.socket"}
@@ -93,7 +95,11 @@ class Life(PackageCase):
 
     def installs(self):
         self.assertIn("Next: scrimplb setup balancer", self.install(self.root, *self.debs))
-        self.assertEqual(self.added(), PROGRAM_FILES | NGINX_FILES | MADE)
+        # The module's builds and their link are named after the current versions of nginx.
+        versioned = {path for path in self.added() if re.search(r"\d\.so$", path)}
+        self.assertEqual(sorted(map(os.path.dirname, versioned)),
+                         ["/usr/lib/scrimplb/nginx-module"] * 2 + ["/var/lib/scrimplb-handover"])
+        self.assertEqual(self.added() - versioned, PROGRAM_FILES | NGINX_FILES | MADE)
         changed = {path for path, seen in self.before.items()
                    if seen[0] != "folder" and seen != self.root.changes().get(path)}
         self.assertEqual(changed - ACCOUNTS, set(), "nobody else's file is touched")
