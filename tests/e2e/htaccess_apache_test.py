@@ -70,7 +70,8 @@ def generated_htaccess(choices):
 
     def section():
         tag = choices.choice(SECTIONS)
-        return f"<{tag}>\n{access()}\n</{tag.split()[0]}>"
+        content = access() if tag.startswith("Limit") else choices.choice((access, access, rule))()
+        return f"<{tag}>\n{content}\n</{tag.split()[0]}>"
 
     def rule():
         conditions = choices.sample(CONDITIONS, choices.randint(0, 2))

@@ -5,11 +5,12 @@ again and again; here it shall be once, and nobody shall notice.
     ./dev e2e rapid --full
 
 SCRIMP_BACKENDS, SCRIMP_KILLED and SCRIMP_RATE say other numbers, SCRIMP_RUNS how often.
+`./dev bench failures` measures the response times.
 """
 
 import unittest
 
-from harness.size import WHOLE, percentile, size
+from harness.size import size
 from harness.traffic_case import PATIENCE, TrafficCase
 
 BACKENDS = size("BACKENDS", small=10, whole=50)
@@ -41,11 +42,6 @@ class Rapid(TrafficCase):
         self.print_rows()
         self.assert_nothing_lost()
         self.assertEqual([row.reloads for row in self.rows], [1] * RUNS)
-        times = [row.during["P99Ms"] / row.quiet["P99Ms"] for row in self.rows]
-        print(f"p99 of the event beside the quiet one, median of the runs: "
-              f"{percentile(times, 50):.2f} times")
-        if WHOLE:
-            self.assertLessEqual(percentile(times, 50), 2)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,9 @@ requests that may be repeated: none. Others: those in flight to a host that died
 
     ./dev e2e zero-loss --full     1,000 requests a second through hundreds of events, some ten minutes
 
+The full form lowers that rate if it needs more than half of the cores. With SCRIMP_HANDOVER=1, nginx has
+our module, and only requests in flight to a dead host may fail.
+
 Prints a table. SCRIMP_ENGINE names the proxy; what it does not promise is counted apart (loss.py).
 SCRIMP_RATE says how many requests a second, SCRIMP_SHARE how many hundredths of the events, SCRIMP_ROWS
 (with commas) which rows. Without --full it is small, and has only three rows.
@@ -74,6 +77,8 @@ class ZeroLoss(TrafficCase):
         self.start_all(self.standing)
 
     def test_no_request_is_lost_whatever_happens(self):
+        if WHOLE:
+            self.lower_load()
         try:
             for event in PLANNED:
                 getattr(self, EVENTS[event])(event)

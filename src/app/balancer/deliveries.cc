@@ -60,7 +60,9 @@ service::Delivery Deliveries::delivery(std::optional<std::uint64_t> first) const
     if (!by_proxy.is_served()) return by_proxy;
     if (proxy_.awaits_relay())
         return service::pending_delivery("The proxy is preparing to remove Early Hints.");
-    return rule_store_.delivery();
+    service::Delivery stored = rule_store_.delivery();
+    stored.note = stored.is_served() ? by_proxy.note : "";
+    return stored;
 }
 
 service::DeliveryReader Deliveries::watch() {

@@ -151,7 +151,7 @@ std::set<NginxTls::Choice> within_budget(const NginxTls& tls, const RenderOption
 void write_connection_lifetime(Text& text, const RenderOptions& options) {
     if (options.has_handover) return;
     if (nginx_version(options) >= nginx_keeping_idle) {
-        text.line(fmt::format("keepalive_min_timeout {};", nginx_time(handover_time)));
+        text.line(fmt::format("keepalive_min_timeout {}s;", handover_time / std::chrono::seconds{1}));
     } else if (nginx_version(options) >= nginx_limiting_lifetime) {
         // An exiting worker does not end an HTTP/2 connection whose handshake overlapped the
         // reload. That connection would keep the former guards and backends for an hour.

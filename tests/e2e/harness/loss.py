@@ -5,10 +5,14 @@ What a proxy does not promise is counted under its name, and only where it has t
 in docs gives it: a request that is lost in any other way fails the test behind that proxy as well.
 """
 
+import os
 from typing import Callable, NamedTuple
 
 from .proxy import SHORT_SHUTDOWN_SECONDS
+from .size import WHOLE
 from .traffic import blamed_upstreams
+
+HAS_HANDOVER = bool(os.environ.get("SCRIMP_HANDOVER"))
 
 SLACK = 3
 """Seconds by which a proxy may be late: the moment of a reload is known to the second."""
@@ -122,6 +126,14 @@ def _end_of_kept_connection(failure, evidence):
     return None
 
 
+def _crossed_a_reload(failure, evidence):
+    """README's limit of nginx without our module. In the full form, clients pause for so long that an
+    announcement of the reload can miss them."""
+    if WHOLE and _crossed_an_end(failure, evidence.reloads) and not evidence.saw(failure.number):
+        return NotPromised(f"over {failure.protocol}, on kept connections that a reload closed")
+    return None
+
+
 def _crossed_an_end(failure, reloads):
     return failure.kept and failure.kind != "talk" and not failure.begun and not failure.backend \
         and not failure.reason[:3].isdigit() and _at_a_reload(failure, reloads)
@@ -183,7 +195,8 @@ def _is_one_gone(failure, backends):
     return any(0 <= failure.ended - each.server.gone <= TROUBLE_SECONDS for each in backends)
 
 
-CAUSES = {"nginx": (_death, _end_of_old_worker, _end_of_kept_connection),
+CAUSES = {"nginx": (_death,) if HAS_HANDOVER else (
+              _death, _end_of_old_worker, _crossed_a_reload, _end_of_kept_connection),
           "haproxy": (_death, _end_of_old_worker),
           "caddy": (_closed_talk, _cut_answer, _ended_tries, _lost_body, _death, _crossed_a_load)}
 """By engine. What none of them explains fails the test."""

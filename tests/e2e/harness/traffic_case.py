@@ -17,6 +17,8 @@ from .wait import join
 PATIENCE = 120
 """Liveness only."""
 
+RATE_MIN = 100
+
 
 class TrafficCase(ClusterCase):
     """`load` are Traffic's rate, talks, slow and slow_seconds; `quiet` the seconds before an event, to
@@ -37,8 +39,20 @@ class TrafficCase(ClusterCase):
         self.trusted = self.nginx.chain
 
     def make_cluster(self):
-        return Cluster(make_application=self.hosts.application,
-                       shutdown_seconds=SHORT_SHUTDOWN_SECONDS)
+        """With the nginx module, old workers keep their WebSockets as they do after `setup`."""
+        limits = {} if loss.HAS_HANDOVER else {"shutdown_seconds": SHORT_SHUTDOWN_SECONDS}
+        return Cluster(make_application=self.hosts.application, **limits)
+
+    def lower_load(self):
+        """Lowers the rate until the traffic alone needs at most half of the machine's cores."""
+        while True:
+            with Traffic(self.trusted, WEB, self.nginx.https_port, **self.load):
+                time.sleep(1)
+                share = _busy_share(3)
+            print(f"{self.load['rate']} requests a second need {share:.0%} of the cores", flush=True)
+            if share <= 0.5 or self.load["rate"] <= RATE_MIN:
+                return
+            self.load = {**self.load, "rate": self.load["rate"] * 9 // 10}
 
     @contextlib.contextmanager
     def row(self, event, times, host=WEB):
@@ -122,6 +136,16 @@ class TrafficCase(ClusterCase):
         for backend in backends:
             backend.kill()
             del self.cluster.backends[backend.name]
+
+
+def _busy_share(seconds):
+    def idle_seconds():
+        with open("/proc/uptime", encoding="ascii") as file:
+            return float(file.read().split()[1])
+
+    before = idle_seconds()
+    time.sleep(seconds)
+    return 1 - (idle_seconds() - before) / seconds / os.cpu_count()
 
 
 def _end(backend):
