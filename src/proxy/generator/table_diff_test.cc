@@ -43,6 +43,17 @@ TEST(HandsOver, tells_an_upstream_that_serves_another_application_now) {
     EXPECT_FALSE(hands(before, before));
 }
 
+TEST(OnlyAdds, holds_if_an_old_worker_would_still_serve_its_sites_correctly) {
+    const auto before = table({"shop10"});
+    EXPECT_TRUE(only_adds(before, table({"api12", "shop10", "shop11"})));
+    EXPECT_FALSE(only_adds(before, table({"shop11"})));
+    EXPECT_FALSE(only_adds(before, table({"shop10"}, "b.example")));
+    auto held = before;
+    held.routes[0].is_held = true;
+    EXPECT_FALSE(only_adds(before, held));
+    EXPECT_TRUE(only_adds(held, before));
+}
+
 TEST(HandsOver, takes_no_other_domain_for_another_application) {
     EXPECT_FALSE(hands(table({"shop10", "shop11"}), table({"shop10", "shop11"}, "b.example")));
     EXPECT_FALSE(hands(table({"api10", "shop10"}), table({"shop10"}))) << "api is withdrawn";
