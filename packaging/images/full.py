@@ -72,7 +72,7 @@ def add_programs(root: pathlib.Path, build: str) -> None:
 def add_handover_module(root: pathlib.Path) -> None:
     """The image's nginx never changes, so it needs no loader."""
     release = platform.freedesktop_os_release()["VERSION_CODENAME"]
-    provided = subprocess.check_output(["dpkg-query", "-W", "-f", "${Provides}", "nginx"], text=True)
+    provided = subprocess.check_output(["dpkg-query", "-Wf", "${Provides}", "nginx"], text=True)
     with tempfile.TemporaryDirectory() as out:
         subprocess.run([SOURCES / "../nginx-module/build", out, "", release], check=True)
         module, = pathlib.Path(out).glob("nginx-abi-*.so")

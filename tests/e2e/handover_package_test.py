@@ -26,8 +26,8 @@ def download(image, folder, release, *command):
     sources = (image / "etc/apt/sources.list").read_text()
     (folder / "sources.list").write_text(re.sub("bookworm|trixie", release, sources)
                                          if release else sources)
-    options = {"Dir::Etc::sourcelist": folder / "sources.list", "Dir::Etc::sourceparts": "/dev/null",
-               "Dir::State::lists": folder / "lists", "Dir::Cache": folder,
+    options = {"Dir::Etc::sourcelist": folder / "sources.list", "Dir::Cache": folder,
+               "Dir::Etc::sourceparts": "/dev/null", "Dir::State::lists": folder / "lists",
                "Dir::Cache::archives": folder, "Dir::State::status": image / "var/lib/dpkg/status",
                "APT::Sandbox::User": "root", "APT::Install-Recommends": "false"}
     apt = ["apt-get", "--yes", *(f"-o{name}={value}" for name, value in options.items())]
