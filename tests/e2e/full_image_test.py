@@ -73,6 +73,7 @@ class Short(ComposeCase):
         self.wait_served(vps, "wiki")
         vps.wait_healthy()
         self.assertIn("\n0 problems", vps.try_run("scrimplb doctor").stdout)
+        self.assertIn("worker process (handover)", vps.run("ps -o args"))
         self.check_privileges(vps)
         self.check_crashes(vps)
         self.check_cache(vps)

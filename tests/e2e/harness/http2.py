@@ -141,7 +141,7 @@ class Steps(_Connection):
         return self._request("GET", path, _END_STREAM, {}, end_headers=0)
 
     def finish_headers(self, stream: int) -> None:
-        self._send(_CONTINUATION, _END_HEADERS, stream, b"")
+        self._send(_CONTINUATION, _END_HEADERS, stream, b"\0\6accept\3*/*")
 
     def body(self, stream: int) -> bytes:
         """Reads until the server ends or resets the stream."""
