@@ -46,8 +46,8 @@ class Variant:
         for first in range(0, bans, 1000):
             scrimplb("ban", "--socket", cluster.balancer.admin_socket,
                      *addresses[first:first + 1000], seconds=120)
-        if bans:
-            wait_until(lambda: cluster.nginx.text().count("198.18.") == bans, 120, "all are banned")
+        listed = scrimplb("ban", "--socket", cluster.balancer.admin_socket).stdout
+        assert listed.count("198.18.") == bans, "not all addresses are banned"
         cluster.wait_quiet()
         self.microseconds: list[float] = []
 

@@ -1,5 +1,6 @@
 """`bots`, bans and the word `lan`, as the manual describes them."""
 
+import functools
 import re
 import socket
 import unittest
@@ -89,6 +90,13 @@ class Bots(LinkCase):
             self.assertNotIn(link[-32:], browser.text())
 
 
+def rejects_office(lb):
+    try:
+        return lb.get(source=OFFICE).status == 403
+    except OSError:  # A new ban closes the connection.
+        return False
+
+
 class Bans(LinkCase):
     def test_the_commands_of_the_manual_reach_every_site_and_balancer(self):
         second = self.start_balancer("lb2")
@@ -129,7 +137,7 @@ class Bans(LinkCase):
         for lb in (self.lb, second):
             lb.start()
             lb.wait_answer(200)
-            lb.wait_answer(403, source=OFFICE)
+            wait_until(functools.partial(rejects_office, lb), PATIENCE, "the ban applies", 0.05)
 
     def test_a_confirmed_ban_outlasts_a_crash(self):
         self.serve()
@@ -143,7 +151,8 @@ class Bans(LinkCase):
         second = self.start_balancer("lb2")
         self.serve()
         self.lb.proxy.stop()
-        self.assertIn("lb1: the change is stored", self.lb.must("ban", OFFICE, status=FAILED))
+        self.assertIn("lb1: the change is stored",
+                      self.lb.must("ban", OFFICE, "198.51.100.0/24", status=FAILED))
         self.assertEqual(second.get(source=OFFICE).status, 403)
 
     def test_proxies_and_members_cannot_be_banned(self):
@@ -166,10 +175,11 @@ class Bans(LinkCase):
         self.serve()
         before = self.lb.node.log().count("rollout activated")
         for number in range(200):
-            addresses = [f"198.18.{number}.{each}" for each in range(50)]
+            addresses = [f"198.18.{number}.{each}" for each in range(49)]
+            addresses.append(f"198.19.{number}.0/24")
             socket_client.ask(self.lb.node, "/v1/ban", {"addresses": addresses})
         self.lb.must("ban", OFFICE)
-        self.lb.wait_answer(403, source=OFFICE)
+        wait_until(functools.partial(rejects_office, self.lb), PATIENCE, "the ban applies", 0.05)
         self.assertEqual(len(self.lb.must("ban").splitlines()), 10_002)
         self.assertLess(self.lb.node.log().count("rollout activated") - before, 12)
 

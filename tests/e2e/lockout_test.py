@@ -228,7 +228,7 @@ class OtherLockouts(LockoutCase):
         self.command("set", "terminal.scrimp.test", "allow", OFFICE)
         self.wait_closed(server)
 
-    def test_a_ban_closes_tcp_connections_even_if_the_node_was_stopped(self):
+    def test_deny_closes_tcp_connections_even_if_the_node_was_stopped(self):
         packaged = self.start_packaged()
         self.start_backend("web")
         port = free_port()

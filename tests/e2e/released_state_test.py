@@ -35,7 +35,9 @@ class ReleasedState(unittest.TestCase):
                    f"the sites allow {expected['access']}")
         if key := expected.get("link"):
             self.assertEqual([cluster.status_with_link(each) for each in (key, "")], [200, 403])
-            self.assertIn(BANNED, cluster.type("lb", "config", "render"))
+            self.assertIn(BANNED, cluster.type("lb", "ban"))
+            wait_until(lambda: list(HOME.glob(f"nginx/conf.d/.*.bans/{BANNED}")), PATIENCE,
+                       "the ban has its file")
         if remembers_guards:
             # This backend announces the site of the offline backend without its guard.
             cluster.start_backend("stranger", site("vault"), site("stranger"))

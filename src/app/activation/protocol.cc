@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::string_view greeting = "scrimplb 1 ";
 
-constexpr std::array<std::pair<std::string_view, ActivationVerb>, 17> verb_names = {
+constexpr std::array<std::pair<std::string_view, ActivationVerb>, 18> verb_names = {
     {{"check", ActivationVerb::Check},
      {"activate", ActivationVerb::Activate},
      {"patch", ActivationVerb::Patch},
@@ -37,7 +37,8 @@ constexpr std::array<std::pair<std::string_view, ActivationVerb>, 17> verb_names
      {"firewall", ActivationVerb::Firewall},
      {"sweep", ActivationVerb::Sweep},
      {"divert", ActivationVerb::Divert},
-     {"restore", ActivationVerb::Restore}}};
+     {"restore", ActivationVerb::Restore},
+     {"bans", ActivationVerb::Bans}}};
 constexpr std::array<std::pair<std::string_view, ActivationFate>, 3> fate_names = {
     {{"done", ActivationFate::Done},
      {"refused", ActivationFate::Refused},

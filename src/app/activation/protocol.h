@@ -19,6 +19,7 @@
 //   scrimplb 1 sweep BYTES       close the proxy's long-lived connections of this ConnectionSweep
 //   scrimplb 1 reclaim 0         end the proxy's oldest workers, if a reload lacks memory
 //   scrimplb 1 firewall BYTES    report which ports in these admin::FirewallRules are closed
+//   scrimplb 1 bans BYTES        ban these addresses, one in each line, and no others
 //
 //   scrimplb 1 done BYTES        with the output of the commands
 //   scrimplb 1 refused BYTES     nothing was changed: the user or the request is not allowed
@@ -65,6 +66,7 @@ enum class ActivationVerb : std::uint8_t {
     Sweep,
     Divert,
     Restore,
+    Bans,
 };
 
 struct ActivationHead {

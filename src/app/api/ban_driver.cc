@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* ban_change_topic = "ban";
 constexpr const char* ban_records_topic = "bans";
-/// A balancer responds to a change when its proxy has been reloaded.
+/// A balancer responds to a change once it is in effect, which may take a reload.
 constexpr Duration ban_change_timeout = std::chrono::seconds{45};
 /// This is shorter than the time for which the command line waits.
 constexpr Duration ban_fetch_timeout = std::chrono::seconds{8};
@@ -33,6 +33,10 @@ Json ban_rejection(const std::string& sentence) {
 
 Json stored_ban_response(bool is_done, const std::string& sentence) {
     return struct_json(service::BanResponse{true, is_done, sentence});
+}
+
+Json ban_not_in_effect(const std::string& reason) {
+    return stored_ban_response(false, "the change is stored, but not in effect. " + reason);
 }
 
 std::string with_full_stop(const std::string& sentence) {
@@ -56,13 +60,23 @@ void reply_when_applied(Balancer& balancer, const std::string& sentence,
             true, fmt::format("{}. Because of many recent changes, this takes effect in {} s",
                               sentence, std::chrono::ceil<std::chrono::seconds>(delay).count())));
     }
-    balancer.deliveries().when_settled([reply, sentence](const service::Delivery& delivery) {
+    balancer.deliveries().when_settled([&balancer, reply, sentence](const auto& delivery) {
         // A refusal concerns an application, and the bans apply without it.
-        if (delivery.is_served() || delivery.state == service::Delivery::State::Refused)
-            return reply(stored_ban_response(true, sentence));
-        reply(stored_ban_response(
-            false, "the change is stored, but not in effect. " + delivery.problem.text()));
+        if (!delivery.is_served() && delivery.state != service::Delivery::State::Refused)
+            return reply(ban_not_in_effect(delivery.problem.text()));
+        balancer.bans().addresses().when_disconnected(
+            [reply, sentence] { reply(stored_ban_response(true, sentence)); });
     });
+}
+
+/// The routing table takes over a ban that has no file, but it cannot lift a ban that has one.
+void reply_when_stored(Balancer& balancer, const std::string& sentence, bool lifts,
+                       const runtime::PeerCalls::Reply& reply) {
+    balancer.bans().addresses().when_stored(
+        [&balancer, sentence, lifts, reply](const Result<void>& stored) {
+            if (stored || !lifts) return reply_when_applied(balancer, sentence, reply);
+            reply(ban_not_in_effect(stored.error().message));
+        });
 }
 
 }  // namespace
@@ -216,8 +230,9 @@ void BanDriver::handle_change_call(const std::string& from, const Json& body,
     Balancer& balancer = *parts_.sources.balancer;
     const Result<std::string> outcome = balancer.bans().change(*request);
     if (!outcome) return reply(ban_rejection(outcome.error().message));
-    balancer.bans().flush([&balancer, reply, sentence = *outcome](const Result<void>& saved) {
-        if (saved) return reply_when_applied(balancer, sentence, reply);
+    balancer.bans().flush([&balancer, reply, sentence = *outcome,
+                           lifts = request->lifts](const Result<void>& saved) {
+        if (saved) return reply_when_stored(balancer, sentence, lifts, reply);
         reply(stored_ban_response(
             false, "the change is accepted, but a crash would undo it: " + saved.error().message));
     });

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <boost/asio/ip/udp.hpp>
 
+#include "app/balancer/firewall_marker.h"
 #include "app/balancer/proxy_files.h"
 #include "app/cluster/log_text.h"
 #include "app/engines/common/listening_ports.h"
@@ -31,21 +31,9 @@ constexpr Duration blocked_port_interval = std::chrono::minutes{5};
 constexpr Duration open_port_interval = std::chrono::seconds{30};
 constexpr Duration firewall_read_timeout = std::chrono::seconds{10};
 
-/// Returns true if a rule of this machine's firewall drops a datagram to the loopback address.
-bool is_marker_dropped(boost::asio::io_context& loop, const Endpoint& marker) {
-    namespace ip = boost::asio::ip;
-    boost::system::error_code error;
-    const ip::udp::endpoint target(ip::make_address(marker.ip_text(), error), marker.port);
-    ip::udp::socket socket(loop);
-    socket.open(ip::udp::v4(), error);
-    if (error) return false;
-    socket.send_to(boost::asio::const_buffer(), target, 0, error);
-    return error == boost::system::errc::operation_not_permitted;
-}
-
-bool is_closed_by_table(boost::asio::io_context& loop, admin::TransportPort port) {
-    return is_marker_dropped(loop, admin::closed_marker(port)) &&
-           !is_marker_dropped(loop, admin::control_marker());
+bool is_closed_by_table(admin::TransportPort port) {
+    return is_marker_dropped(admin::closed_marker(port)) &&
+           !is_marker_dropped(admin::control_marker());
 }
 
 admin::GuardedApplications guarded_among(const service::RoutingTable& table,
@@ -210,7 +198,7 @@ void ExposureDriver::finish() {
     for (const ExposedPort& each : exposed_) {
         admin::PortFinding& finding = findings_.ports.emplace_back(
             admin::PortFinding{each.port, {each.domains.begin(), each.domains.end()}});
-        if (is_closed_by_table(parts_.router.loop(), each.port)) {
+        if (is_closed_by_table(each.port)) {
             add_blocked_balancers(each.port);
         } else if (allows_bypass(each, machine_, firewall_)) {
             finding.problem = bypass_problem(each, machine_);
@@ -230,8 +218,7 @@ void ExposureDriver::add_blocked_balancers(admin::TransportPort port) {
     if (session == nullptr || machine_.is_behind_tunnel) return;
     for (const auto& balancer : session->balancers()) {
         if (balancer->name == config().node_name || !is_public_ip(balancer->endpoint) ||
-            is_marker_dropped(parts_.router.loop(),
-                              admin::allowed_marker(port, balancer->endpoint)))
+            is_marker_dropped(admin::allowed_marker(port, balancer->endpoint)))
             continue;
         blocked_balancers_.push_back(
             {&problems::config_warning, port.text(),

@@ -68,7 +68,10 @@ Balancer::Balancer(boost::asio::io_context& loop, runtime::FileThread& files, co
       lockouts_(loop, files, request_log_.thread(), config, *history_),
       routes_(loop, files, request_log_.thread(), config, budget, std::move(start),
               registry_hooks()),
-      bans_(loop, files, config, routes_),
+      bans_(loop, files, config, routes_,
+            [this](const auto& then) {
+                deliveries_.when_settled([then](const service::Delivery&) { then(); });
+            }),
       proxy_(loop, config, rollout, found, readers, registry(), *history_, budget, proxy_hooks()),
       deliveries_(loop, routes_, proxy_, *history_, [this] { handle_moved(); }),
       generations_(*history_, routes_, proxy_, openings_,
@@ -119,6 +122,7 @@ ProxyDriver::Hooks Balancer::proxy_hooks() {
             routes_.monitor().handle_served(end.revision);
         if (is_accepted) lockouts_.handle_served(proxy_, registry());
         if (is_accepted) log_relay_.handle_reload();
+        bans_.addresses().handle_rollout();
         deliveries_.handle_ended(end, is_accepted);
         listeners_.sites_changed();
         handle_moved();

@@ -16,26 +16,49 @@
 #include "text/json_writer.h"
 
 namespace scrimp::app {
+namespace {
+
+std::vector<service::ProtectedNetwork> trusted_networks(const Config& config) {
+    const proxy::RenderOptions& render = config.load_balancer_config.render;
+    std::vector<service::ProtectedNetwork> proxies;
+    for (const auto* const list :
+         {&render.trusted_proxies, &render.identity_proxies, &render.proxy_protocol_from}) {
+        for (const Network& each : *list) proxies.push_back({each, "a trusted proxy"});
+    }
+    return proxies;
+}
+
+}  // namespace
 
 BanKeeper::BanKeeper(boost::asio::io_context& loop, runtime::FileThread& files,
-                     const Config& config, RegistryDriver& routes)
+                     const Config& config, RegistryDriver& routes, WhenServed when_served)
     : files_(files),
       routes_(routes),
+      when_served_(std::move(when_served)),
+      web_ports_{config.load_balancer_config.render.http_port,
+                 config.load_balancer_config.render.https_port},
       path_(runtime::state::bans.path(config.state_dir, config.state_name())),
       unsupported_proxy_(generator_of(config).applies_bans ? "" : generator_of(config).name),
+      proxies_(trusted_networks(config)),
+      addresses_(loop, config,
+                 {.stored =
+                      [this] {
+                          is_table_outdated_ = true;
+                          update_table(runtime::now());
+                          run_due(runtime::now());
+                      },
+                  .site_ports = [this] { return site_ports(); }}),
       timer_(loop, [this](Instant now) { run_due(now); }) {
     load();
-    apply(config);
+    review(runtime::now());
+    auto [usual, with_streams] = service::table_bans(banned_, addresses_.coverage());
+    routes_.set_bans(std::move(usual), std::move(with_streams));
+    run_due(runtime::now());
 }
 
 void BanKeeper::apply(const Config& config) {
-    const proxy::RenderOptions& render = config.load_balancer_config.render;
-    proxies_.clear();
-    for (const auto* const list :
-         {&render.trusted_proxies, &render.identity_proxies, &render.proxy_protocol_from}) {
-        for (const Network& each : *list) proxies_.push_back({each, "a trusted proxy"});
-    }
-    update_table(runtime::now());
+    proxies_ = trusted_networks(config);
+    review(runtime::now());
     run_due(runtime::now());
 }
 
@@ -63,7 +86,8 @@ void BanKeeper::merge(std::span<const service::Ban> bans) {
 }
 
 Duration BanKeeper::delay() const {
-    return schedule_.delay(runtime::now(), list_.revision());
+    if (!is_table_outdated_) return {};
+    return std::max<Duration>(pace_.next_allowed() - runtime::now(), std::chrono::seconds{1});
 }
 
 void BanKeeper::save() {
@@ -89,6 +113,14 @@ std::vector<service::ProtectedNetwork> BanKeeper::protected_networks() const {
     return all;
 }
 
+std::set<std::uint16_t> BanKeeper::site_ports() const {
+    const service::RoutingTable& table = routes_.registry().table();
+    std::set<std::uint16_t> ports = web_ports_;
+    for (const service::Route& route : table.routes) ports.insert(route.application.listen_port);
+    for (const service::Application& closed : table.closed) ports.insert(closed.listen_port);
+    return ports;
+}
+
 void BanKeeper::load() {
     const auto parse = [](std::string_view text, std::size_t*) -> Result<service::BanRecords> {
         const Result<Json> json = parse_json(text, {.bytes_max = text.size()});
@@ -104,21 +136,42 @@ void BanKeeper::load() {
     schedule_ = service::BanSchedule(list_.revision());
 }
 
-void BanKeeper::update_table(Instant now) {
+void BanKeeper::review(Instant now) {
     const std::int64_t unix_now = runtime::unix_seconds();
     const std::vector<service::Ban> bans = list_.in_force(unix_now);
-    schedule_.handle_updated(now, unix_now, list_.revision(), bans);
-    if (unsupported_proxy_.empty() &&
-        routes_.set_bans(service::banned_networks(bans, protected_networks()))) {
-        schedule_.handle_reload(now);
+    schedule_.handle_reviewed(now, unix_now, list_.revision(), bans);
+    if (!unsupported_proxy_.empty()) return;
+    banned_ = service::banned_networks(bans, protected_networks());
+    is_table_outdated_ = true;
+    addresses_.set(service::single_addresses(banned_));
+}
+
+void BanKeeper::update_table(Instant now) {
+    service::TableBans bans = service::table_bans(banned_, addresses_.coverage());
+    const service::RoutingSettings& settings = routes_.registry().facts().settings;
+    const bool has_streams = service::has_streams(routes_.registry().table());
+    const std::vector<Network>& before = has_streams ? *settings.bans_with_streams : *settings.bans;
+    const std::vector<Network>& after = has_streams ? bans.with_streams : bans.usual;
+    if (after != before) {
+        if (now < pace_.next_allowed()) return;
+        pace_.handle_applied(now);
     }
+    std::vector<Network> added;
+    std::ranges::set_difference(after, before, std::back_inserter(added));
+    is_table_outdated_ = false;
+    routes_.set_bans(std::move(bans.usual), std::move(bans.with_streams));
+    if (!added.empty()) when_served_([this, added] { addresses_.disconnect(added); });
 }
 
 void BanKeeper::run_due(Instant now) {
     const std::uint64_t revision = list_.revision();
     if (now >= schedule_.save_at(revision)) save();
-    if (now >= schedule_.update_at(revision)) update_table(now);
-    timer_.arm(std::min(schedule_.save_at(revision), schedule_.update_at(revision)));
+    if (now >= schedule_.review_at(revision)) review(now);
+    // The running attempt shows whether the table needs the new addresses.
+    if (is_table_outdated_ && !addresses_.is_storing()) update_table(now);
+    const bool is_paced = is_table_outdated_ && !addresses_.is_storing();
+    timer_.arm(std::min({schedule_.save_at(revision), schedule_.review_at(revision),
+                         is_paced ? pace_.next_allowed() : never}));
 }
 
 }  // namespace scrimp::app

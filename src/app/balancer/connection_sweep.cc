@@ -4,7 +4,9 @@
 #include <chrono>
 #include <ctime>
 #include <filesystem>
+#include <iterator>
 #include <set>
+#include <utility>
 
 #include "app/balancer/long_lived.h"
 #include "app/engines/common/processes.h"
@@ -21,6 +23,26 @@ bool is_unix_target(const service::SiteTarget& target) {
     return target.address.starts_with('/');
 }
 
+bool has_sweep_target(const ConnectionSweep& sweep) {
+    return !sweep.target.address.empty();
+}
+
+/// Returns the connections of ConnectionSweep::clients, whichever process holds them.
+Result<std::vector<runtime::IncomingConnection>> client_connections(const ConnectionSweep& sweep) {
+    const std::set<Network> clients(sweep.clients.begin(), sweep.clients.end());
+    std::set<std::pair<bool, int>> prefixes;
+    for (const Network& each : clients) prefixes.emplace(each.base.is_ipv4(), each.prefix);
+    const auto is_other = [&](const runtime::IncomingConnection& connection) {
+        return std::ranges::none_of(prefixes, [&](const auto& each) {
+            return each.first == connection.peer.is_ipv4() &&
+                   clients.contains(network_of(connection.peer, each.second));
+        });
+    };
+    auto connections = runtime::list_incoming_connections(sweep.ports);
+    if (connections) std::erase_if(*connections, is_other);
+    return connections;
+}
+
 /// Returns the sockets of the processes that may hold old connections, or nothing if this user may
 /// not see them. A process that still listens is never an old worker.
 std::optional<runtime::SocketsByInode> old_sockets(const ConnectionSweep& sweep,
@@ -34,8 +56,9 @@ std::optional<runtime::SocketsByInode> old_sockets(const ConnectionSweep& sweep,
         const auto is_held = [&sockets](const runtime::TcpListener& each) {
             return sockets->contains(each.inode);
         };
-        if (proxy.reloads_in_place || (runtime::process_started_at(process) <= sweep.started_by &&
-                                       std::ranges::none_of(listeners, is_held)))
+        if (proxy.reloads_in_place || !has_sweep_target(sweep) ||
+            (runtime::process_started_at(process) <= sweep.started_by &&
+             std::ranges::none_of(listeners, is_held)))
             all.merge(*sockets);
     }
     return all;
@@ -59,7 +82,13 @@ class TargetSweeper {
         proxy_user_ = user ? user->id : 0;
     }
 
-    SweepResult run(std::vector<OutgoingConnection> connections) {
+    SweepResult run(std::vector<OutgoingConnection> connections,
+                    const std::vector<runtime::IncomingConnection>& incoming) {
+        std::set<std::uint32_t> clients;
+        for (const runtime::IncomingConnection& each : incoming) {
+            if (is_held(each.inode, each.user)) clients.insert(each.inode);
+        }
+        if (!sweep_.clients.empty() && clients.empty()) return result_;
         std::set<std::uint32_t> long_lived;
         for (OutgoingConnection& each : connections) {
             if (!is_old(each)) continue;
@@ -72,8 +101,15 @@ class TargetSweeper {
         }
         if (sweep_.is_dry_run) {
             result_.long_lived.assign(long_lived.begin(), long_lived.end());
+        } else if (!has_sweep_target(sweep_) ||
+                   (!long_lived.empty() && !clients.empty() && swept_.is_retired)) {
+            close_all(clients, runtime::destroy_incoming_connections);
         } else if (!long_lived.empty()) {
-            close_all(long_lived);
+            close_all(long_lived, [this](const auto& inodes) {
+                return parse_endpoint(sweep_.target.address).and_then([&](const Endpoint& to) {
+                    return runtime::destroy_outgoing_connections(to, inodes);
+                });
+            });
         }
         return result_;
     }
@@ -81,8 +117,12 @@ class TargetSweeper {
   private:
     [[nodiscard]] bool is_old(const OutgoingConnection& connection) const {
         if (first_found_ && !first_found_->contains(connection.inode)) return false;
-        if (sockets_) return sockets_->contains(connection.inode);
-        return !knows_proxy_ || connection.user.value_or(proxy_user_) == proxy_user_;
+        return is_held(connection.inode, connection.user.value_or(proxy_user_));
+    }
+
+    [[nodiscard]] bool is_held(std::uint32_t inode, std::uint32_t user) const {
+        if (sockets_) return sockets_->contains(inode);
+        return !knows_proxy_ || user == proxy_user_;
     }
 
     [[nodiscard]] Result<runtime::Descriptor> borrow(std::uint32_t inode) const {
@@ -102,10 +142,9 @@ class TargetSweeper {
         }
     }
 
-    void close_all(const std::set<std::uint32_t>& inodes) {
-        const auto endpoint = parse_endpoint(sweep_.target.address);
-        if (endpoint && knows_proxy_) {
-            if (const auto closed = runtime::destroy_outgoing_connections(*endpoint, inodes)) {
+    void close_all(const std::set<std::uint32_t>& inodes, const auto& destroy) {
+        if (knows_proxy_) {
+            if (const Result<std::size_t> closed = destroy(inodes)) {
                 result_.closed = *closed;
                 return;
             }
@@ -141,6 +180,16 @@ void visit_fields(StructFields& json, ConnectionSweep& sweep) {
     json.required("locked-at", sweep.locked_at);
     json.unless_empty("sockets", sweep.sockets);
     json.unless_empty("dry-run", sweep.is_dry_run);
+    std::vector<std::string> clients;
+    std::ranges::transform(sweep.clients, std::back_inserter(clients), &Network::text);
+    json.unless_empty("clients", clients);
+    json.unless_empty("ports", sweep.ports);
+    if (!sweep.clients.empty()) return;
+    for (const std::string& text : clients) {
+        const Result<Network> network = parse_network(text);
+        json.check(network.has_value());
+        if (network) sweep.clients.push_back(*network);
+    }
 }
 
 void visit_fields(StructFields& json, SweepResult& result) {
@@ -162,9 +211,24 @@ bool is_target_in_use(const service::SiteTarget& target) {
     return !connections || !connections->empty();
 }
 
+bool may_find_connections(const ConnectionSweep& sweep) {
+    if (has_sweep_target(sweep) && !is_target_in_use(sweep.target)) return false;
+    if (sweep.clients.empty()) return true;
+    const auto incoming = client_connections(sweep);
+    return !incoming || !incoming->empty();
+}
+
 Result<SweepResult> sweep_connections(const ConnectionSweep& sweep, const SweptProxy& proxy) {
-    return runtime::list_connections_to(sweep.target.address).map([&](const auto& connections) {
-        return connections.empty() ? SweepResult() : TargetSweeper(sweep, proxy).run(connections);
+    Result<std::vector<OutgoingConnection>> outgoing;
+    if (has_sweep_target(sweep) || sweep.clients.empty()) {
+        outgoing = runtime::list_connections_to(sweep.target.address);
+        if (!outgoing || outgoing->empty())
+            return outgoing.map([](const auto&) { return SweepResult(); });
+    }
+    if (sweep.clients.empty()) return TargetSweeper(sweep, proxy).run(*outgoing, {});
+    return client_connections(sweep).map([&](const auto& incoming) {
+        return incoming.empty() ? SweepResult()
+                                : TargetSweeper(sweep, proxy).run(*outgoing, incoming);
     });
 }
 

@@ -5,13 +5,17 @@
 // holds a socket. In these cases, they are the connections that the first sweep has found.
 //
 // The kernel does not know a connection's site, so sites with the same target are swept together.
-// Every call blocks. The root helper runs sweeps for the node, and closes only outgoing connections
-// of the proxy, whatever the node asks for.
+// It does not know the visitor behind a connection to a target either. If only some addresses are
+// locked out, the sweep therefore closes the connections that they have opened to the proxy.
+//
+// Every call blocks. The root helper runs sweeps for the node, and closes only connections of the
+// proxy, whatever the node asks for.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,12 +30,15 @@ namespace scrimp::app {
 
 /// Times are milliseconds since the machine has booted.
 struct ConnectionSweep {
+    /// Without an address, all connections of `clients` are closed, in every process of the proxy.
     service::SiteTarget target{};
     std::uint64_t started_by = 0;  ///< Workers that started later are not affected.
     std::uint64_t locked_at = 0;   ///< When the proxy confirmed the lockout.
     /// SweepResult::remaining of the previous sweep, if there was one.
     std::optional<std::vector<std::uint32_t>> sockets{};
-    bool is_dry_run = false;  ///< Closes nothing, and fills SweepResult::long_lived instead.
+    bool is_dry_run = false;         ///< Closes nothing, and fills SweepResult::long_lived instead.
+    std::vector<Network> clients{};  ///< Only these are locked out. Empty means everybody.
+    std::set<std::uint16_t> ports{};  ///< The proxy's ports at which `clients` connect.
 };
 
 struct SweepResult {
@@ -54,6 +61,9 @@ void visit_fields(StructFields& json, SweepResult& result);
 
 /// Returns true if any process has a connection to the target, or if that is unknown.
 [[nodiscard]] bool is_target_in_use(const service::SiteTarget& target);
+
+/// Returns false if the sweep certainly has nothing to close. This needs no privileges.
+[[nodiscard]] bool may_find_connections(const ConnectionSweep& sweep);
 
 /// Fails if the target is invalid, or if the kernel does not list its sockets.
 [[nodiscard]] Result<SweepResult> sweep_connections(const ConnectionSweep& sweep,

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <memory>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -110,6 +111,10 @@ LockoutDriver::LockoutDriver(boost::asio::io_context& loop, runtime::FileThread&
       history_(history),
       proxy_(config),
       has_proxy_(!config.load_balancer_config.generator_target.empty()),
+      sees_tcp_clients_(generator_of(config).applies_bans &&
+                        config.load_balancer_config.render.proxy_protocol_from.empty()),
+      sees_http_clients_(sees_tcp_clients_ &&
+                         !proxy::trusts_headers(config.load_balancer_config.render)),
       sweep_timer_(loop, [this](Instant) { sweep_next(); }),
       unused_timer_(loop, [this](Instant) { forget_unused_targets(); }) {
     path_ = runtime::state::lockouts.path(config.state_dir, config.state_name());
@@ -170,13 +175,20 @@ std::vector<Problem> LockoutDriver::problems() const {
 
 void LockoutDriver::compare(service::ServedSites next, std::uint64_t begun_at) {
     // One sweep serves all domains and paths of an application.
-    std::set<std::pair<service::SiteTarget, std::uint64_t>> known;
+    std::set<std::tuple<service::SiteTarget, std::uint64_t, std::vector<Network>,
+                        std::set<std::uint16_t>>>
+        known;
     for (const service::SiteConnections& each : watch_->handle_served(std::move(next), begun_at)) {
-        if (!known.emplace(each.target, each.until).second) continue;
-        pending_[++last_sweep_] = {.site = each.site.text(),
-                                   .sweep = {.target = each.target,
-                                             .started_by = each.until,
-                                             .locked_at = milliseconds_since_boot()}};
+        ConnectionSweep sweep{.target = each.target,
+                              .started_by = each.until,
+                              .locked_at = milliseconds_since_boot()};
+        const bool is_tcp = each.target.traffic == service::TargetTraffic::Tcp;
+        if (!each.clients.empty() && (is_tcp ? sees_tcp_clients_ : sees_http_clients_)) {
+            sweep.clients = each.clients;
+            sweep.ports = {each.site.listen_port()};
+        }
+        if (known.emplace(each.target, each.until, sweep.clients, sweep.ports).second)
+            pending_[++last_sweep_] = {.site = each.site.text(), .sweep = std::move(sweep)};
     }
     save();
     sweep_next();

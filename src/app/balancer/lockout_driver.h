@@ -72,7 +72,9 @@ class LockoutDriver {
     ConfigHistory& history_;
     ProxyFiles proxy_;
     bool has_proxy_;
-    std::string path_;  ///< Empty without a state directory.
+    bool sees_tcp_clients_;   ///< A connection to a TCP site comes from the visitor's address.
+    bool sees_http_clients_;  ///< The same for other sites.
+    std::string path_;        ///< Empty without a state directory.
     std::string boot_;
     std::string saved_;  ///< The text of the file.
     std::optional<service::LockoutWatch> watch_;

@@ -20,6 +20,7 @@
 #include "runtime/host/own_container.h"
 #include "runtime/host/scoped_user.h"
 #include "runtime/host/socket_table.h"
+#include "service/queries/bans.h"
 #include "text/json_writer.h"
 #include "text/struct_fields.h"
 
@@ -69,6 +70,27 @@ Result<admin::FirewallRules> read_own_firewall(const admin::FirewallRules& ports
     return rules;
 }
 
+std::string ban_target_of(const Config& config) {
+    const std::string& target = config.load_balancer_config.generator_target;
+    if (target.empty() || !generator_of(config).applies_bans) return "";
+    std::error_code ignored;
+    return std::filesystem::absolute(target, ignored);
+}
+
+Result<std::vector<Endpoint>> parse_banned_addresses(std::string_view text) {
+    // A ban of a network that omits a member's address also contains single addresses.
+    constexpr std::size_t addresses_max = 2 * service::bans_max;
+    std::vector<Endpoint> addresses;
+    while (!text.empty()) {
+        const auto address = parse_ip(take_line(text));
+        if (!address || address->is_loopback())
+            return fail("each line must be an IP address, other than a loopback address");
+        if (addresses.size() == addresses_max) return fail("there are too many addresses");
+        addresses.push_back(*address);
+    }
+    return addresses;
+}
+
 }  // namespace
 
 static void visit_fields(StructFields& json, ForeignSites& sites) {
@@ -85,6 +107,7 @@ ProxyFiles::ProxyFiles(const Config& config)
       swept_{.program = paths_.program,
              .marks_long_lived = generator_of(config).marks_long_lived,
              .reloads_in_place = engine_ != nullptr && engine_->traits().reloads_in_place},
+      ban_target_(ban_target_of(config)),
       helper_(config.load_balancer_config.rollout.activation_socket) {}
 
 Result<std::string> ProxyFiles::ask(ActivationVerb verb, const std::string& text) const {
@@ -221,7 +244,7 @@ Result<std::size_t> ProxyFiles::disconnect(const Endpoint& upstream) const {
 }
 
 Result<SweepResult> ProxyFiles::sweep(const ConnectionSweep& sweep) const {
-    if (helper_.empty() || !is_target_in_use(sweep.target)) return sweep_connections(sweep, swept_);
+    if (helper_.empty() || !may_find_connections(sweep)) return sweep_connections(sweep, swept_);
     auto swept = ask(ActivationVerb::Sweep, json_text(struct_json(sweep)))
                      .and_then(parse_struct<SweepResult>);
     if (swept) return swept;
@@ -230,6 +253,13 @@ Result<SweepResult> ProxyFiles::sweep(const ConnectionSweep& sweep) const {
         if (!own.error.empty()) own.error = "the root helper is not running or is out of date";
         return own;
     });
+}
+
+Result<StoredBans> ProxyFiles::store_bans(const std::vector<Endpoint>& addresses) const {
+    if (helper_.empty()) return app::store_bans(ban_target_, paths_.program, addresses);
+    std::string lines;
+    for (const Endpoint& each : addresses) lines.append(each.ip_text()).append("\n");
+    return ask(ActivationVerb::Bans, lines).and_then(parse_struct<StoredBans>);
 }
 
 Result<void> ProxyFiles::reclaim_memory() const {
@@ -301,6 +331,14 @@ Result<std::string> ProxyFiles::answer(ActivationVerb verb, const std::string& t
         return parse_struct<ConnectionSweep>(text)
             .and_then([this](const auto& sweep) { return sweep_connections(sweep, swept_); })
             .map([](const SweepResult& result) { return json_text(struct_json(result)); });
+    }
+    if (verb == ActivationVerb::Bans) {
+        if (ban_target_.empty()) return fail("this proxy does not apply bans");
+        return parse_banned_addresses(text)
+            .and_then([this](const auto& addresses) {
+                return app::store_bans(ban_target_, paths_.program, addresses);
+            })
+            .map([](const StoredBans& stored) { return json_text(struct_json(stored)); });
     }
     if (verb == ActivationVerb::Reclaim)
         return engine_->reclaim_memory(web_.http_port).map([] { return std::string(); });

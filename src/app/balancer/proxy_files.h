@@ -8,6 +8,7 @@
 
 #include "admin/reach/findings.h"
 #include "app/activation/protocol.h"
+#include "app/balancer/ban_store.h"
 #include "app/balancer/connection_sweep.h"
 #include "app/engines/common/engine.h"
 
@@ -34,6 +35,8 @@ class ProxyFiles {
     [[nodiscard]] Result<std::size_t> disconnect(const Endpoint& upstream) const;
     /// See sweep_connections().
     [[nodiscard]] Result<SweepResult> sweep(const ConnectionSweep& sweep) const;
+    /// See app::store_bans().
+    [[nodiscard]] Result<StoredBans> store_bans(const std::vector<Endpoint>& addresses) const;
     /// See Engine::reclaim_memory().
     [[nodiscard]] Result<void> reclaim_memory() const;
 
@@ -44,8 +47,8 @@ class ProxyFiles {
     /// See read_firewall().
     [[nodiscard]] Result<admin::FirewallRules> firewall(const admin::FirewallRules& ports) const;
 
-    /// The helper's answer to Sites, Logs, Rotate, Restore, Limit, Disconnect, Sweep, Reclaim or
-    /// Firewall.
+    /// The helper's answer to Sites, Logs, Rotate, Restore, Limit, Disconnect, Sweep, Reclaim,
+    /// Firewall or Bans.
     [[nodiscard]] Result<std::string> answer(ActivationVerb verb, const std::string& text) const;
     /// The helper's answer to Divert. Without files, its text is the reason for the failure.
     [[nodiscard]] ActivationAnswer answer_divert() const;
@@ -59,7 +62,8 @@ class ProxyFiles {
     CheckRequest paths_;
     proxy::RenderOptions web_;
     SweptProxy swept_;
-    std::string helper_;  ///< Its socket; empty: there is none.
+    std::string ban_target_;  ///< The absolute target. It is empty if the proxy applies no bans.
+    std::string helper_;      ///< Its socket; empty: there is none.
 };
 
 }  // namespace scrimp::app

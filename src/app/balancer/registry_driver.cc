@@ -197,13 +197,14 @@ void RegistryDriver::set_foreign_sites(std::vector<service::ForeignSite> sites) 
     run_actions();
 }
 
-bool RegistryDriver::set_bans(std::vector<Network> networks) {
-    const service::Shared bans(std::move(networks));
-    if (bans == registry_.facts().settings.bans) return false;
-    registry_.configure(runtime::now(),
-                        [&bans](service::RoutingSettings& settings) { settings.bans = bans; });
+void RegistryDriver::set_bans(std::vector<Network> usual, std::vector<Network> with_streams) {
+    const service::RoutingSettings& known = registry_.facts().settings;
+    if (usual == *known.bans && with_streams == *known.bans_with_streams) return;
+    registry_.configure(runtime::now(), [&](service::RoutingSettings& settings) {
+        settings.bans = service::Shared(std::move(usual));
+        settings.bans_with_streams = service::Shared(std::move(with_streams));
+    });
     arm_timer();
-    return true;
 }
 
 void RegistryDriver::set_maintenance(bool on, const service::MaintenanceTarget& target,

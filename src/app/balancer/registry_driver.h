@@ -67,8 +67,8 @@ class RegistryDriver {
     /// Calls `change` with the registry, and acts on the result.
     void change(const std::function<void(service::Registry*)>& change);
     void set_foreign_sites(std::vector<service::ForeignSite> sites);
-    /// Returns true if the bans have changed. The table is rebuilt from the loop.
-    bool set_bans(std::vector<Network> networks);
+    /// Sets both lists of RoutingSettings. The table is rebuilt from the loop.
+    void set_bans(std::vector<Network> usual, std::vector<Network> with_streams);
     /// See BalancerMaintenance::set().
     void set_maintenance(bool on, const service::MaintenanceTarget& target,
                          const std::string& reason, bool is_known,

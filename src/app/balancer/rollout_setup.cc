@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "app/activation/helper_certificates.h"
+#include "app/balancer/ban_store.h"
 #include "app/balancer/unused_caches.h"
 #include "app/cluster/advertised_address.h"
 #include "app/config/sections.h"
@@ -280,6 +281,8 @@ Result<void> place_extra_files(const proxy::Generator& generator, const proxy::S
         }
     }
     remove_unread(target, read);
+    if (generator.applies_bans && *text && before)
+        prepare_ban_rules(target, std::string(generator.name), before->value_or(""), **text);
     if (generator.cache_files != nullptr && *text && before) {
         proxy::RenderOptions options;
         options.target_path = target;

@@ -9,7 +9,9 @@
 #include <fmt/ranges.h>
 
 #include "base/strings.h"
+#include "proxy/generator/ban_files.h"
 #include "proxy/generator/defaults.h"
+#include "proxy/nginx/quoting.h"
 #include "proxy/nginx/variables.h"
 
 namespace scrimp::proxy {
@@ -79,6 +81,10 @@ void write_status_jump(Text& text, std::string_view condition, int status,
     text.line(fmt::format("error_page {} = {};", status, location));
 }
 
+std::string ban_file_test(const RenderOptions& options, std::string_view name) {
+    return "-f " + nginx_quoted(fmt::format("{}/{}", ban_folder(options.target_path), name));
+}
+
 void write_blocked_page(Text& text, std::string_view location, std::string_view page) {
     text.open(fmt::format("location {}", location));
     text.line(fmt::format("set $scrimp_blocked {};", nginx_blocked_mark));
@@ -96,16 +102,21 @@ void NginxBlocking::add(const service::Options& options) {
     has_links |= options.share.has_value();
 }
 
-NginxBlocking nginx_blocking(const service::RoutingTable& table) {
-    NginxBlocking blocking{.has_bans = !table.bans->empty()};
+bool tests_ban_files(const RenderOptions& options) {
+    return !options.target_path.empty() && options.http_port != 0 && !options.is_cache_origin;
+}
+
+NginxBlocking nginx_blocking(const service::RoutingTable& table, const RenderOptions& options) {
+    NginxBlocking blocking{.has_bans = !table.bans->empty() || tests_ban_files(options)};
     for (const service::Route& route : table.routes) blocking.add(*route.application.options);
     return blocking;
 }
 
-void write_blocking_variables(Text& text, const service::RoutingTable& table) {
-    const NginxBlocking blocking = nginx_blocking(table);
+void write_blocking_variables(Text& text, const service::RoutingTable& table,
+                              const RenderOptions& options) {
+    const NginxBlocking blocking = nginx_blocking(table, options);
     if (blocking.any()) write_nginx_variable(text, "scrimp_blocked", "");
-    if (blocking.has_bans) write_ban_list(text, *table.bans);
+    if (!table.bans->empty()) write_ban_list(text, *table.bans);
     if (blocking.bots != service::Bots::Allow)
         text.line(fmt::format(crawler_maps, crawler_pattern()));
     if (blocking.bots == service::Bots::Challenge)
@@ -118,8 +129,24 @@ void write_ban_list(Text& text, std::span<const Network> bans) {
     text.close();
 }
 
-void write_blocking(Text& text, bool has_bans, service::Bots bots) {
-    if (has_bans) write_status_jump(text, "$scrimp_banned", 434, "@scrimp_blocked");
+void write_ban_probe(Text& text, const RenderOptions& options) {
+    if (!tests_ban_files(options)) return;
+    text.open(fmt::format("location = {}", ban_probe_path));
+    write_line_if(text, "$scrimp_local = 0", "return 404;");
+    text.line("access_log off;");
+    text.line(nginx_uncached_files);
+    write_line_if(text, ban_file_test(options, ban_probe_file),
+                  fmt::format("return 200 {};", ban_probe_success));
+    text.line("return 200 missing;");
+    text.close();
+}
+
+void write_blocking(Text& text, const RenderOptions& options, bool has_bans, service::Bots bots) {
+    // nginx has formatted $remote_addr itself, so a forwarded header cannot name another file.
+    if (tests_ban_files(options))
+        write_line_if(text, ban_file_test(options, "$remote_addr"), "return 434;");
+    if (has_bans) write_line_if(text, "$scrimp_banned", "return 434;");
+    if (has_bans || tests_ban_files(options)) text.line("error_page 434 = @scrimp_blocked;");
     if (bots != service::Bots::Allow)
         write_status_jump(text, "$scrimp_crawler", 435, "@scrimp_blocked");
     if (bots == service::Bots::Challenge)

@@ -33,7 +33,6 @@ std::size_t write_closing_maps(Text& text, const RenderOptions& options) {
 }
 
 void write_closing_check(Text& text, std::string_view suffix) {
-    text.line("open_file_cache off;");
     // This status turns keep-alive off for the rest of the request.
     write_line_if(text, "-f $scrimp_closing_file", "return 501;");
     text.line(fmt::format("error_page 501 = \"${{scrimp_closing_in}}{}\";", suffix));

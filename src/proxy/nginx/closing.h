@@ -20,7 +20,7 @@ inline constexpr std::string_view nginx_closing = "@scrimp_closing";
 /// Writes to the http block. Returns the position of the generation in the text.
 [[nodiscard]] std::size_t write_closing_maps(Text& text, const RenderOptions& options);
 
-/// Writes to a location whose named locations end with `suffix`.
+/// Writes to a location that has nginx_uncached_files, and whose named locations end with `suffix`.
 void write_closing_check(Text& text, std::string_view suffix);
 
 }  // namespace scrimp::proxy

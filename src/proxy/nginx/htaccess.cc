@@ -110,7 +110,6 @@ void write_unread_check(Text& text, const NginxPlace& place, FolderDepths depths
     text.line(fmt::format("set $scrimp_next {};",
                           unread_folder_map(access, prefix_of_place(place), depths).variable()));
     text.line("root $scrimp_probe_root;");
-    text.line("open_file_cache off;");
     text.line("log_not_found off;");
     for (const int status : {404, 405}) write_as_unavailable(text, status, options.error_page);
     text.line("try_files");
@@ -178,6 +177,7 @@ void write_folder_entry(Text& text, const NginxPlace& place) {
 
 void write_deep_htaccess_check(Text& text, const NginxPlace& place) {
     text.open("location " + folder_location(place, "deep"));
+    text.line("open_file_cache off;");
     write_unread_check(text, place, deep_depths);
     text.close();
 }

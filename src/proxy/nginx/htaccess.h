@@ -23,8 +23,9 @@ void write_htaccess_maps(Text& text, const service::RoutingTable& table,
 /// Returns the name of one of the place's named locations.
 [[nodiscard]] std::string folder_location(const NginxPlace& place, std::string_view purpose);
 
-/// Writes to the open location of the place, after its guards. Requests continue in the
-/// folder_location() "search". An `if` that does not return would disable these directives.
+/// Writes to the open location of the place, after its guards and nginx_uncached_files. Requests
+/// continue in the folder_location() "search". An `if` that does not return would disable these
+/// directives.
 void write_folder_entry(Text& text, const NginxPlace& place);
 /// Writes the location that continues the check for deeply nested paths.
 void write_deep_htaccess_check(Text& text, const NginxPlace& place);

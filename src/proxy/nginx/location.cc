@@ -23,6 +23,7 @@
 #include "proxy/nginx/cache.h"
 #include "proxy/nginx/cache_origins.h"
 #include "proxy/nginx/caching.h"
+#include "proxy/nginx/closing.h"
 #include "proxy/nginx/concurrency.h"
 #include "proxy/nginx/folder.h"
 #include "proxy/nginx/forwarding.h"
@@ -119,7 +120,9 @@ class PlaceWriter {
         // A cookie is valid for only one of the two domains.
         if (receives_keys()) www();
         if (receives_keys()) write_key_removal(text_);
-        write_blocking(text_, place_.has_bans, options_.bots.value_or(service::Bots::Allow));
+        if (tests_ban_files(place_.options)) uncache_files();
+        write_blocking(text_, place_.options, place_.has_bans,
+                       options_.bots.value_or(service::Bots::Allow));
         if (!options_.client_ca.empty())
             write_line_if(text_, "$ssl_client_verify != SUCCESS", "return 403;");
         if (!options_.cors_origins.empty()) write_if_preflight(text_, "return 200 '';");
@@ -151,6 +154,16 @@ class PlaceWriter {
     }
 
   private:
+    /// Opens a further location in which proxying() continues.
+    void open_next(const std::string& name) {
+        text_.open("location " + name);
+        are_files_uncached_ = false;
+    }
+
+    void uncache_files() {
+        if (!std::exchange(are_files_uncached_, true)) text_.line(nginx_uncached_files);
+    }
+
     [[nodiscard]] bool receives_keys() const {
         return place_.route.receives_share_keys && !place_.options.is_cache_origin;
     }
@@ -195,7 +208,7 @@ class PlaceWriter {
             impatient.proxying(Traffic::Challenges);
             text_.close();
         }
-        text_.open("location " + nginx_direct_location(place_));
+        open_next(nginx_direct_location(place_));
         counter();
     }
 
@@ -219,9 +232,10 @@ class PlaceWriter {
         if (is_held()) {
             hold(true, named(hold_location), named(released_location));
             write_hold_subrequest(text_, place_);
-            text_.open("location " + named(released_location));
+            open_next(named(released_location));
         }
         const bool is_shared = sorts && adopt_equal_forwarding();
+        if (sorts && closes_before_reload(place_.options)) uncache_files();
         if (sorts) write_sorting(text_, place_.options, forwarding_suffix_);
         proxying(is_named() ? Traffic::Challenges : Traffic::Usual);
         text_.close();
@@ -288,7 +302,7 @@ class PlaceWriter {
     }
 
     void apart(Traffic traffic) {
-        text_.open(fmt::format("location {}{}", location_for(traffic), suffix_for(traffic)));
+        open_next(fmt::format("{}{}", location_for(traffic), suffix_for(traffic)));
         if (traffic == Traffic::Uploads && has_large_buffer()) {
             write_large_upload_buffer(text_, place_.options,
                                       std::string(nginx_other_uploads) + forwarding_suffix_);
@@ -421,6 +435,7 @@ class PlaceWriter {
             request(traffic);
         } else {
             if (runs_php(options_)) body_limit();
+            uncache_files();
             write_folder_entry(text_, place_);
         }
         backend_tls();
@@ -590,7 +605,8 @@ class PlaceWriter {
     std::string_view module_;
     std::string_view prefix_;  ///< What is removed from requests.
     bool is_restricted_;
-    std::string forwarding_suffix_;  ///< Ends the names of the locations that forward requests.
+    std::string forwarding_suffix_;    ///< Ends the names of the locations that forward requests.
+    bool are_files_uncached_ = false;  ///< In the open location.
     std::optional<NginxLogin> login_;
 };
 

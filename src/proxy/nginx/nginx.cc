@@ -133,10 +133,11 @@ class Renderer {
         write_concurrency_zones(text_, options_, table_);
         sites_.address_lists().write_variables(text_, options_);
         sites_.links().write_variables(text_);
-        write_blocking_variables(text_, table_);
+        write_blocking_variables(text_, table_, options_);
         write_pages(text_, options_, table_, index_.closed());
         if (has_caches(table_)) write_cache_settings(text_, options_, table_);
-        write_nginx_traffic_log(text_, options_, has_caches(table_), nginx_blocking(table_).any());
+        write_nginx_traffic_log(text_, options_, has_caches(table_),
+                                nginx_blocking(table_, options_).any());
         write_nginx_access_log(text_, options_, table_, upstream_names_,
                                sites_.links().expects_keys());
         if (has_sticky()) write_sticky_variables(text_);
@@ -304,6 +305,7 @@ class Renderer {
         allow_underscores(options_.http_port);
         generation_location();
         identity_location();
+        write_ban_probe(text_, options_);
         const bool challenges = has_challenges(options_.http_port);
         if (challenges) write_challenges(text_, options_);
         if (found != domains_.shared.end()) {

@@ -47,11 +47,12 @@ void write_traffic_locations(Text& text, const RenderOptions& options,
     }
 }
 
-void write_not_ours(Text& text, const NginxPlainSites& sites) {
+void write_not_ours(Text& text, const RenderOptions& options, const NginxPlainSites& sites) {
     text.open(fmt::format("location {}", not_ours_location));
     write_unserved(text, sites);
     if (!sites.to.empty()) {
-        write_blocking(text, sites.has_bans);
+        text.line(nginx_uncached_files);
+        write_blocking(text, options, sites.has_bans);
         write_counted_site(text, sites.to);
         // That location does not count the daemon's try. A proxy_pass here could cost a TLS
         // context.
@@ -75,16 +76,18 @@ void write_plain_sites(Text& text, const RenderOptions& options, const NginxPlai
     text.open("location /");
     write_unserved(text, sites);
     if (forwards) {
-        write_blocking(text, sites.has_bans);
+        text.line(nginx_uncached_files);
+        write_blocking(text, options, sites.has_bans);
         write_sorting(text, options, "");
         write_plain_pass(text, Traffic::Usual, sites);
     }
     write_if_unavailable(text);
     text.close();
     if (forwards) write_traffic_locations(text, options, sites);
-    write_blocking_locations(text, {.has_bans = forwards && sites.has_bans});
+    write_blocking_locations(
+        text, {.has_bans = forwards && (sites.has_bans || tests_ban_files(options))});
     write_unavailable(text, options);
-    if (sites.has_challenges) write_not_ours(text, sites);
+    if (sites.has_challenges) write_not_ours(text, options, sites);
 }
 
 }  // namespace scrimp::proxy

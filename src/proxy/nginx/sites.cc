@@ -162,7 +162,7 @@ void NginxSites::write_access_locations(Text& text, const NginxPaths& paths) con
     bool has_passwords = false;
     bool has_exemptions = false;
     bool removes_keys = false;
-    NginxBlocking blocking{.has_bans = !table_.bans->empty()};
+    NginxBlocking blocking{.has_bans = !table_.bans->empty() || tests_ban_files(options_)};
     for (const service::RouteMatcher& rule : paths.host->rules()) {
         removes_keys |=
             rule.is_closed() ? table_.has_closed_guards : rule.route->receives_share_keys;

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "base/lines.h"
+#include "proxy/generator/ban_files.h"
 #include "proxy/generator/defaults.h"
 #include "proxy/generator/login.h"
 #include "proxy/generator/names.h"
@@ -144,6 +145,19 @@ void write_sorting_by_name(Text& text, const RenderOptions& options, std::uint16
     text.close();
 }
 
+/// Behind the PROXY protocol, the firewall does not see the client's address.
+StreamPorts ports_for_firewall(const service::RoutingTable& table, const RenderOptions& options) {
+    StreamPorts ports;
+    if (!tests_ban_files(options) || !options.proxy_protocol_from.empty()) return ports;
+    for (const service::Route& route : table.routes) {
+        const service::Application& application = route.application;
+        if (has_requests(application)) continue;
+        const bool is_udp = application.protocol == service::Protocol::Udp;
+        (is_udp ? ports.udp : ports.tcp).insert(application.listen_port);
+    }
+    return ports;
+}
+
 void write_as_comments(Text& text, Text file) {
     const std::string block = file.take();
     for (std::string_view rest = block; !rest.empty();) {
@@ -159,6 +173,7 @@ void write_streams(Text& text, const service::RoutingTable& table,
                    const NginxTls& tls) {
     if (options.stream_target_path.empty()) return;
     text.blank();
+    write_stream_ports(text, ports_for_firewall(table, options));
     if (!options.target_path.empty()) {
         text.line(fmt::format("{}{}", main_block_words.substr(1),
                               nginx_main_block_path(options.target_path)));

@@ -258,14 +258,24 @@ int destroy(const Socket& netlink, const inet_diag_msg& connection) {
     return -static_cast<const nlmsgerr*>(NLMSG_DATA(header))->error;
 }
 
-Result<std::size_t> destroy_selected(const Endpoint& to, const auto& is_selected) {
+/// Returns the connections of both address families that `is_wanted` accepts.
+Result<std::vector<inet_diag_msg>> dump_connections(const auto& is_wanted) {
+    std::vector<inet_diag_msg> all;
+    for (const int family : {AF_INET, AF_INET6}) {
+        Request request = request_of(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP);
+        request.body.sdiag_family = static_cast<std::uint8_t>(family);
+        request.body.idiag_states = waiting_states;
+        const auto found = dump(Socket(), request, is_wanted);
+        if (!found) return tl::unexpected(found.error());
+        all.insert(all.end(), found->begin(), found->end());
+    }
+    return all;
+}
+
+Result<std::size_t> destroy_all(const std::vector<inet_diag_msg>& connections) {
     const Socket netlink;
-    const auto found = dump(netlink, connections_request(to),
-                            [&to](const inet_diag_msg& each) { return leads_to(each, to); });
-    if (!found) return tl::unexpected(found.error());
     std::size_t severed = 0;
-    for (const inet_diag_msg& connection : *found) {
-        if (!is_selected(connection)) continue;
+    for (const inet_diag_msg& connection : connections) {
         const int error = destroy(netlink, connection);
         if (error == 0) ++severed;
         if (error == EPERM) {
@@ -277,6 +287,13 @@ Result<std::size_t> destroy_selected(const Endpoint& to, const auto& is_selected
         // Other errors mean that the connection has closed meanwhile.
     }
     return severed;
+}
+
+Result<std::size_t> destroy_selected(const Endpoint& to, const auto& is_selected) {
+    const auto is_wanted = [&](const inet_diag_msg& each) {
+        return leads_to(each, to) && is_selected(each);
+    };
+    return dump(Socket(), connections_request(to), is_wanted).and_then(destroy_all);
 }
 
 }  // namespace
@@ -429,6 +446,28 @@ Result<std::size_t> destroy_outgoing_connections(const Endpoint& to,
         return inodes.contains(connection.idiag_inode) &&
                std::ranges::none_of(*listeners, has_accepted_it);
     });
+}
+
+Result<std::vector<IncomingConnection>> list_incoming_connections(
+    const std::set<std::uint16_t>& ports) {
+    const auto found = dump_connections([&ports](const inet_diag_msg& each) {
+        return each.idiag_inode != 0 && ports.contains(ntohs(each.id.idiag_sport));
+    });
+    if (!found) return tl::unexpected(found.error());
+    std::vector<IncomingConnection> all;
+    for (const inet_diag_msg& each : *found) {
+        const ByteView ip = std::as_bytes(std::span(each.id.idiag_dst))
+                                .first(each.idiag_family == AF_INET ? 4 : 16);
+        const auto peer = endpoint_from_bytes(ip, ntohs(each.id.idiag_dport));
+        if (peer) all.push_back({*peer, each.idiag_inode, each.idiag_uid});
+    }
+    return all;
+}
+
+Result<std::size_t> destroy_incoming_connections(const std::set<std::uint32_t>& inodes) {
+    return dump_connections(
+               [&inodes](const inet_diag_msg& each) { return inodes.contains(each.idiag_inode); })
+        .and_then(destroy_all);
 }
 
 }  // namespace scrimp::runtime

@@ -95,4 +95,17 @@ struct OutgoingConnection {
 [[nodiscard]] Result<std::size_t> destroy_outgoing_connections(
     const Endpoint& to, const std::set<std::uint32_t>& inodes);
 
+/// The server's side of a connection.
+struct IncomingConnection {
+    Endpoint peer{};
+    std::uint32_t inode = 0;
+    std::uint32_t user = 0;
+};
+/// Returns the TCP connections that processes have accepted at these ports.
+[[nodiscard]] Result<std::vector<IncomingConnection>> list_incoming_connections(
+    const std::set<std::uint16_t>& ports);
+/// Closes the TCP connections with these inodes. Fails like destroy_connections().
+[[nodiscard]] Result<std::size_t> destroy_incoming_connections(
+    const std::set<std::uint32_t>& inodes);
+
 }  // namespace scrimp::runtime

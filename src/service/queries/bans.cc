@@ -39,6 +39,12 @@ std::string banned_text(const Network& network) {
     return network == network_of_one(network.base) ? network.base.ip_text() : network.text();
 }
 
+/// Programs spell the obsolete addresses of ::/96 differently, so those cannot name a file.
+bool is_single_address(const Network& network) {
+    static const Network ipv4_compatible = *parse_network("::/96");
+    return network == network_of_one(network.base) && !ipv4_compatible.includes(network);
+}
+
 Result<void> check_unprotected(std::span<const Network> networks,
                                std::span<const ProtectedNetwork> protected_networks) {
     for (const Network& each : networks) {
@@ -108,6 +114,24 @@ std::vector<Network> banned_networks(std::span<const Ban> in_force,
     std::ranges::transform(protected_networks, std::back_inserter(excluded),
                            &ProtectedNetwork::network);
     return networks_without(banned, excluded);
+}
+
+std::vector<Endpoint> single_addresses(std::span<const Network> banned) {
+    std::vector<Endpoint> addresses;
+    for (const Network& each : banned) {
+        if (is_single_address(each)) addresses.push_back(each.base);
+    }
+    return addresses;
+}
+
+TableBans table_bans(std::span<const Network> banned, BanCoverage coverage) {
+    TableBans bans;
+    for (const Network& each : banned) {
+        const bool has_file = coverage.by_files && is_single_address(each);
+        if (!has_file) bans.usual.push_back(each);
+        if (!has_file || !coverage.by_firewall) bans.with_streams.push_back(each);
+    }
+    return bans;
 }
 
 std::string bans_text(std::span<const Ban> bans) {
@@ -280,14 +304,8 @@ Instant BanSchedule::save_at(std::uint64_t revision) const {
     return revision == saved_revision_ ? never : next_save_;
 }
 
-Instant BanSchedule::update_at(std::uint64_t revision) const {
-    return revision == applied_revision_ ? std::max(pace_.next_allowed(), next_review_)
-                                         : pace_.next_allowed();
-}
-
-Duration BanSchedule::delay(Instant now, std::uint64_t revision) const {
-    return revision == applied_revision_ ? Duration()
-                                         : std::max(pace_.next_allowed() - now, Duration());
+Instant BanSchedule::review_at(std::uint64_t revision) const {
+    return revision == reviewed_revision_ ? next_review_ : Instant();
 }
 
 void BanSchedule::handle_saved(Instant now, std::uint64_t revision) {
@@ -295,9 +313,9 @@ void BanSchedule::handle_saved(Instant now, std::uint64_t revision) {
     next_save_ = now + ban_save_pause;
 }
 
-void BanSchedule::handle_updated(Instant now, std::int64_t unix_now, std::uint64_t revision,
-                                 std::span<const Ban> in_force) {
-    applied_revision_ = revision;
+void BanSchedule::handle_reviewed(Instant now, std::int64_t unix_now, std::uint64_t revision,
+                                  std::span<const Ban> in_force) {
+    reviewed_revision_ = revision;
     std::int64_t seconds = ban_review_seconds;
     for (const Ban& each : in_force) {
         if (each.expires != 0) seconds = std::min(seconds, each.expires - unix_now);

@@ -76,6 +76,22 @@ struct ProtectedNetwork {
 /// protected since a ban, or that only this balancer protects. The rest of that ban still applies.
 [[nodiscard]] std::vector<Network> banned_networks(
     std::span<const Ban> in_force, std::span<const ProtectedNetwork> protected_networks);
+/// Returns the single addresses among the networks, whose bans need no reload.
+[[nodiscard]] std::vector<Endpoint> single_addresses(std::span<const Network> banned);
+
+/// Says where the bans of single addresses are known to apply without a reload.
+struct BanCoverage {
+    bool by_files = false;     ///< At the HTTP sites.
+    bool by_firewall = false;  ///< At the TCP and UDP sites.
+};
+
+/// The bans that must be part of the proxy's configuration.
+struct TableBans {
+    std::vector<Network> usual{};
+    std::vector<Network> with_streams{};  ///< For a table with TCP or UDP sites.
+};
+[[nodiscard]] TableBans table_bans(std::span<const Network> banned, BanCoverage coverage);
+
 /// Returns a table of the bans for people.
 [[nodiscard]] std::string bans_text(std::span<const Ban> bans);
 
@@ -129,7 +145,7 @@ class BanPace {
     int recent_ = 0;
 };
 
-/// Decides when a balancer stores its bans, and when it puts them into its routing table. Each
+/// Decides when a balancer stores its bans, and when it reviews which of them apply. Each
 /// `revision` is the current BanList::revision().
 class BanSchedule {
   public:
@@ -137,21 +153,15 @@ class BanSchedule {
 
     /// Returns `never` if all changes are stored.
     [[nodiscard]] Instant save_at(std::uint64_t revision) const;
-    [[nodiscard]] Instant update_at(std::uint64_t revision) const;
-    /// Returns how long the latest change must wait for its reload.
-    [[nodiscard]] Duration delay(Instant now, std::uint64_t revision) const;
+    [[nodiscard]] Instant review_at(std::uint64_t revision) const;
 
     void handle_saved(Instant now, std::uint64_t revision);
-    /// Call when the table contains the bans `in_force`.
-    void handle_updated(Instant now, std::int64_t unix_now, std::uint64_t revision,
-                        std::span<const Ban> in_force);
-    /// Call if an update has changed the table, which reloads the proxy.
-    void handle_reload(Instant now) { pace_.handle_applied(now); }
+    void handle_reviewed(Instant now, std::int64_t unix_now, std::uint64_t revision,
+                         std::span<const Ban> in_force);
 
   private:
-    BanPace pace_;
     std::uint64_t saved_revision_;
-    std::uint64_t applied_revision_ = 0;
+    std::uint64_t reviewed_revision_ = 0;
     Instant next_save_{};
     Instant next_review_ = never;
 };

@@ -173,28 +173,27 @@ TEST(BanSchedule, reviews_the_table_when_a_ban_ends_and_at_least_every_minute) {
     const Instant now = Instant() + 1h;
     const auto review_of = [now](const std::vector<Ban>& bans) {
         BanSchedule schedule;
-        schedule.handle_updated(now, first_ban_at, 1, bans);
-        EXPECT_LE(schedule.update_at(2), now);
-        return schedule.update_at(1);
+        schedule.handle_reviewed(now, first_ban_at, 1, bans);
+        EXPECT_LE(schedule.review_at(2), now);
+        return schedule.review_at(1);
     };
     EXPECT_EQ(review_of({}), never);
     EXPECT_EQ(review_of({Ban(), {.expires = first_ban_at + ban_day}}), now + 1min);
     EXPECT_EQ(review_of({Ban(), {.expires = first_ban_at + 5}}), now + 5s);
 }
 
-TEST(BanSchedule, delays_a_change_and_an_expiry_after_many_reloads) {
-    const Instant now = Instant() + 1h;
-    const std::vector<Ban> bans{{.expires = first_ban_at + 1}};
-    BanSchedule schedule;
-    for (std::uint64_t revision = 1; revision <= 4; ++revision) {
-        EXPECT_EQ(schedule.delay(now, revision), 0s);
-        schedule.handle_updated(now, first_ban_at, revision, bans);
-        schedule.handle_reload(now);
+TEST(TableBans, contain_every_ban_that_the_files_or_the_firewall_do_not_cover) {
+    const Network single = *parse_network("203.0.113.7/32");
+    const std::vector wide{*parse_network("::102:304/128"), *parse_network("198.51.100.0/24")};
+    const std::vector all{wide[0], wide[1], single};
+    EXPECT_EQ(single_addresses(all), std::vector{single.base});
+    for (const bool by_files : {false, true}) {
+        for (const bool by_firewall : {false, true}) {
+            const TableBans bans = table_bans(all, {by_files, by_firewall});
+            EXPECT_EQ(bans.usual, by_files ? wide : all);
+            EXPECT_EQ(bans.with_streams, by_files && by_firewall ? wide : all);
+        }
     }
-    EXPECT_EQ(schedule.delay(now, 4), 0s);
-    EXPECT_EQ(schedule.delay(now, 5), 2s);
-    EXPECT_EQ(schedule.update_at(4), now + 2s);
-    EXPECT_EQ(schedule.update_at(5), now + 2s);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // The input of plan_routes(): everything that a balancer knows.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <set>
 #include <string>
@@ -28,10 +29,18 @@ struct RoutingSettings {
     bool fetches_changes = false;
     bool verifies_targets = false;  ///< The program runs the checks of TrustedTargets.
     Shared<std::vector<Network>> bans{};
+    /// Replaces `bans` in a table with TCP or UDP sites. See service::TableBans.
+    Shared<std::vector<Network>> bans_with_streams{};
     std::vector<Network> local_networks{};  ///< See service/table/lan.h.
     std::vector<Network> local_routers{};
     friend bool operator==(const RoutingSettings&, const RoutingSettings&) = default;
 };
+
+/// Returns true if the proxy does not see the HTTP requests of some route.
+[[nodiscard]] inline bool has_streams(const RoutingTable& table) {
+    return !std::ranges::all_of(table.routes,
+                                [](const Route& each) { return has_requests(each.application); });
+}
 
 struct RoutingFacts {
     RoutingSettings settings{};

@@ -137,7 +137,7 @@ RoutingPlan plan_routes(const RoutingFacts& facts,
     };
     plan_caches(planning, claims, table, is_guarded);
     table.has_closed_guards = std::ranges::any_of(table.closed, is_guarded);
-    table.bans = facts.settings.bans;
+    table.bans = has_streams(table) ? facts.settings.bans_with_streams : facts.settings.bans;
     if (uses_lan(table)) {
         table.local_networks =
             networks_without(facts.settings.local_networks, facts.settings.local_routers);

@@ -1,12 +1,15 @@
 #include "service/table/lockouts.h"
 
 #include <algorithm>
+#include <iterator>
+#include <optional>
 #include <string_view>
 
 #include "base/strings.h"
 #include "service/application/access_control.h"
 #include "service/application/option_rows.h"
 #include "service/table/guard_record.h"
+#include "service/table/lan.h"
 #include "service/table/route_samples.h"
 
 namespace scrimp::service {
@@ -78,13 +81,70 @@ bool shares_target(const ReceivingSite& a, const ReceivingSite& b) {
                                [&b](const auto& each) { return b.targets.contains(each); });
 }
 
+/// Says whose connections to a site a change must end.
+struct Lockout {
+    enum class Reason : std::uint8_t { None, Removal, Addresses, Guard };
+    Reason reason = Reason::None;
+    std::vector<Network> clients{};  ///< Only for Reason::Addresses.
+};
+
+std::vector<Network> added_networks(std::vector<Network> before, std::vector<Network> after) {
+    std::ranges::sort(before);
+    std::ranges::sort(after);
+    std::vector<Network> added;
+    std::ranges::set_difference(after, before, std::back_inserter(added));
+    return added;
+}
+
+/// Returns the networks that contain every client that `after` locks out. The result is empty if
+/// the change does not depend on addresses alone.
+std::vector<Network> locked_out_networks(const Options& before, const Options& after) {
+    Options without_addresses = after;
+    without_addresses.allow = before.allow;
+    without_addresses.deny = before.deny;
+    if (locks_out(before, without_addresses)) return {};
+    std::vector<Network> clients = added_networks(before.deny, after.deny);
+    if (before.allow == after.allow) return clients;
+    // Without `allow`, a site may need a link instead.
+    if (after.allow.empty() || allows_lan(before) || allows_lan(after)) return {};
+    const std::vector<Network> removed =
+        before.allow.empty() ? std::vector{*parse_network("0.0.0.0/0"), *parse_network("::/0")}
+                             : added_networks(after.allow, before.allow);
+    std::ranges::move(networks_without(removed, after.allow), std::back_inserter(clients));
+    return clients;
+}
+
+/// A client's connection does not show which site of a shared port it uses. Closing those of a
+/// large network would therefore interrupt the visitors of all other sites.
+bool is_one_household(const Network& network) {
+    return network.prefix >= (network.base.is_ipv4() ? 24 : 56);
+}
+
+Lockout lockout_by_removal(const ReceivingSite& site) {
+    return {has_guard(*site.guard) ? Lockout::Reason::Guard : Lockout::Reason::Removal};
+}
+
 /// `is_kept` says whether the later table still contains the site `before`.
-bool locks_out_visitors(const ReceivingSite& before, const ReceivingSite& after, bool is_kept) {
+Lockout lockout_between(const ReceivingSite& before, const ReceivingSite& after, bool is_kept) {
+    using enum Lockout::Reason;
+    if (after.has_lost_login && !before.has_lost_login) return {Guard};
     // The enclosing path or wildcard receives the URLs of a site that was removed.
     const bool is_removed = !is_kept && !shares_target(before, after) &&
                             before.matcher->application->name != after.matcher->application->name;
-    return is_removed || (after.has_lost_login && !before.has_lost_login) ||
-           locks_out(*before.guard, *after.guard);
+    if (!locks_out(*before.guard, *after.guard))
+        return is_removed ? lockout_by_removal(before) : Lockout();
+    if (is_removed) return {Guard};
+    std::vector<Network> clients = locked_out_networks(*before.guard, *after.guard);
+    const bool has_own_port = is_stream(before.matcher->application->protocol);
+    if (clients.empty() || (!has_own_port && !std::ranges::all_of(clients, is_one_household)))
+        return {Guard};
+    return {Addresses, std::move(clients)};
+}
+
+std::set<SiteTarget> all_targets(const ServedSites& served) {
+    std::set<SiteTarget> targets;
+    for (const Route& route : served.table->routes) targets.merge(connected_targets(served, route));
+    return targets;
 }
 
 /// Calls `visit` for each pair of sites that receive the same URL. The second is null if the URL is
@@ -104,13 +164,13 @@ void visit_receivers(const ServedSites& earlier, const GuardsBySite& earlier_gua
             const ReceivingSite old_site =
                 receiving_site(earlier, earlier_guards, *hosts.before, *sample.before);
             if (sample.after == nullptr) {
-                visit(old_site, nullptr, true);
+                visit(old_site, nullptr, lockout_by_removal(old_site));
                 continue;
             }
             const ReceivingSite new_site =
                 receiving_site(later, later_guards, *hosts.after, *sample.after);
             const bool is_kept = after.find(old_site.key) != nullptr;
-            visit(old_site, &new_site, locks_out_visitors(old_site, new_site, is_kept));
+            visit(old_site, &new_site, lockout_between(old_site, new_site, is_kept));
         }
     }
 }
@@ -147,16 +207,27 @@ LockoutWatch::LockoutWatch(ServedSites served, const std::vector<SiteConnections
 std::vector<SiteConnections> LockoutWatch::handle_served(ServedSites next, std::uint64_t begun_at) {
     if (next.table == served_.table && next.guarded_closed == served_.guarded_closed) return {};
     std::map<SiteKey, Targets> closing;
+    std::vector<SiteConnections> all;
+    std::optional<std::set<SiteTarget>> in_use;
     std::map<SiteKey, Targets> former;
     GuardsBySite last_guards;
     const auto compare = [&](const ReceivingSite& before, const ReceivingSite* after,
-                             bool is_lockout) {
+                             const Lockout& lockout) {
+        using enum Lockout::Reason;
         const auto known = former_.find(before.key);
         Targets targets = known == former_.end() ? Targets() : known->second;
         for (const SiteTarget& each : before.targets) targets[each] = begun_at;
-        if (is_lockout) return closing[before.key].merge(targets);
-        if (after->matcher->is_closed()) last_guards.emplace(after->key, before.guard);
+        if (lockout.reason == Removal) {
+            if (!in_use) in_use = all_targets(next);
+            std::erase_if(targets, [&](const auto& each) { return in_use->contains(each.first); });
+        }
+        if (lockout.reason == Removal || lockout.reason == Guard)
+            return closing[before.key].merge(targets);
+        const SharedOptions& guard = lockout.reason == None ? before.guard : after->guard;
+        if (after->matcher->is_closed()) last_guards.emplace(after->key, guard);
         for (const auto& [target, until] : targets) {
+            if (lockout.reason == Addresses)
+                all.push_back({before.key, target, until, lockout.clients});
             if (after->targets.contains(target)) continue;
             std::uint64_t& latest = former[after->key][target];
             latest = std::max(latest, until);
@@ -166,7 +237,6 @@ std::vector<SiteConnections> LockoutWatch::handle_served(ServedSites next, std::
     served_ = std::move(next);
     former_ = std::move(former);
     last_guards_ = std::move(last_guards);
-    std::vector<SiteConnections> all;
     for (const auto& [site, targets] : closing) {
         for (const auto& [target, until] : targets) all.push_back({site, target, until});
     }

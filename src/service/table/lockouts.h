@@ -6,6 +6,9 @@
 // only loses or changes its backends does not. A site's former targets are remembered, because the
 // proxy's old workers keep their connections to them.
 //
+// If only `allow` or `deny` has changed, the result names the addresses that are locked out. A
+// removed site without a guard leaves the connections to a target that other sites still use.
+//
 // Cost: O(n log n) for n sites, for each table.
 #pragma once
 
@@ -51,6 +54,8 @@ struct SiteConnections {
     SiteTarget target{};
     /// Proxy processes that started after this time have no such connections.
     std::uint64_t until = 0;
+    /// Only the connections of these clients must end. Empty means those of all clients.
+    std::vector<Network> clients{};
     friend bool operator==(const SiteConnections&, const SiteConnections&) = default;
 };
 

@@ -43,6 +43,7 @@ class Lockouts : public testing::Test {
         for (const SiteConnections& each : watch_.handle_served(std::move(next), ++time_)) {
             lines.push_back(each.site.text() + " " + each.target.address + " " +
                             std::to_string(each.until));
+            for (const Network& client : each.clients) lines.back() += " " + client.text();
         }
         return lines;
     }
@@ -94,6 +95,45 @@ TEST_F(Lockouts, only_the_changed_or_removed_site_loses_its_connections) {
               Lines{"shop.example 10.0.0.1:80 2"});
     EXPECT_EQ(serve(sites({blog_, route("renamed", 80, office_)})), Lines{});
     EXPECT_EQ(serve(sites({blog_})), Lines{"shop.example 10.0.0.1:80 4"});
+}
+
+TEST_F(Lockouts, an_address_rule_names_the_clients_that_it_locks_out) {
+    const auto change = [this](const Options& before, const Options& after) {
+        serve(sites({route("shop", 80, before)}));
+        time_ = 0;
+        return serve(sites({route("shop", 80, after)}));
+    };
+    const Lines everybody{"shop.example 10.0.0.1:80 1"};
+    const Lines troll{"shop.example 10.0.0.1:80 1 192.0.2.7/32"};
+    const Options denying{.deny = networks("192.0.2.7/32")};
+    EXPECT_EQ(change({}, denying), troll);
+    Options guest = office_;
+    guest.allow.push_back(denying.deny.front());
+    EXPECT_EQ(change(guest, office_), troll);
+    EXPECT_EQ(change({}, {.deny = networks("192.0.0.0/8")}), everybody);
+    EXPECT_EQ(change({}, {.deny = denying.deny, .basic_auth = {ann_}}), everybody);
+}
+
+TEST_F(Lockouts, a_tcp_site_names_even_large_networks) {
+    Route game = route("game", 80, office_);
+    game.application.protocol = Protocol::Tcp;
+    serve(sites({game}));
+    game.application.options = SharedOptions(Options{.allow = networks("10.0.0.0/9")});
+    EXPECT_EQ(serve(sites({game})), Lines{"port 443 10.0.0.1:80 2 10.128.0.0/9"});
+}
+
+TEST_F(Lockouts, an_address_rule_keeps_the_former_targets_for_a_later_lockout) {
+    serve(sites({route("shop", 80)}));
+    serve(sites({route("shop", 81, {.deny = networks("192.0.2.7/32")})}));
+    EXPECT_EQ(serve(sites({route("shop", 81, office_)})),
+              (Lines{"shop.example 10.0.0.1:80 2", "shop.example 10.0.0.1:81 3"}));
+}
+
+TEST_F(Lockouts, a_removed_domain_spares_a_shared_target_unless_it_was_guarded) {
+    serve(sites({route("old", 80, {}, "old.example"), route("shop", 80)}));
+    EXPECT_EQ(serve(sites({route("shop", 80)})), Lines{});
+    serve(sites({route("old", 80, office_, "old.example"), route("shop", 80)}));
+    EXPECT_EQ(serve(sites({route("shop", 80)})), Lines{"old.example 10.0.0.1:80 4"});
 }
 
 TEST_F(Lockouts, a_path_with_its_own_target_does_not_affect_the_site_around_it) {

@@ -51,6 +51,10 @@ class Client:
     def open(self, host, port, seconds=60.0):
         """A connection, for who writes requests by hand."""
         raw = socket.create_connection((self._address, port), timeout=seconds)
+        return self.secure(raw, host)
+
+    def secure(self, raw, host):
+        """Performs the TLS handshake on an open connection."""
         return self._context.wrap_socket(raw, server_hostname=host)
 
     def hold(self, host, port, seconds=60.0):

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "admin/reach/ban_rules.h"
 #include "admin/reach/closed_ports.h"
 #include "base/ascii.h"
 #include "base/lines.h"
@@ -111,7 +112,8 @@ void erase_tables(std::string& rules, const std::string& heading) {
 std::string without_own_tables(std::string rules) {
     for (const char* const name : {service::tunnel_table_name, service::fallback_table_name})
         erase_tables(rules, fmt::format("table ip {} {{", name));
-    erase_tables(rules, fmt::format("table inet {} {{", admin::closed_ports_table));
+    for (const char* const name : {admin::closed_ports_table, admin::ban_table})
+        erase_tables(rules, fmt::format("table inet {} {{", name));
     return rules;
 }
 
