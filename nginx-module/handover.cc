@@ -33,6 +33,7 @@ constexpr ngx_msec_t extension_ms = ngx_msec_t{60} * 1000;
 char serving_title[] = "worker process (handover)";
 char leaving_title[] = "worker process is shutting down (leaving)";
 char done_title[] = "worker process is shutting down (done)";
+char overdue_title[] = "worker process is shutting down (overdue)";
 
 /// A GOAWAY frame with the highest stream ID still accepts every stream (RFC 9113, section 6.8).
 u_char goaway_frame[] = {
@@ -187,6 +188,7 @@ bool is_program_replaced() {
 /// A replaced master must not stay for a week, because nginx ignores the next update until it ends.
 void extend_or_shut_down(ngx_event_t* timer) {
     if (ngx_current_msec - exit_began_ms < extended_shutdown_timeout_ms && !is_program_replaced()) {
+        ngx_setproctitle(overdue_title);
         ngx_add_timer(timer, extension_ms);
         return;
     }

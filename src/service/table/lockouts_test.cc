@@ -58,6 +58,18 @@ class Lockouts : public testing::Test {
     std::uint64_t time_ = 0;
 };
 
+TEST_F(Lockouts, a_guard_is_tightened_only_for_a_url_that_was_served) {
+    const auto table = [](std::vector<Route> routes) { return sites(std::move(routes)).table; };
+    const Route shop = route("shop", 80);
+    Options guarded_path = office_;
+    guarded_path.paths = {"/admin"};
+    EXPECT_TRUE(tightens_guards(table({shop}), table({route("shop", 80, office_)})));
+    EXPECT_TRUE(tightens_guards(table({shop}), table({route("admin", 80, guarded_path), shop})));
+    EXPECT_FALSE(tightens_guards(table({route("shop", 80, office_)}), table({shop})));
+    EXPECT_FALSE(tightens_guards(table({blog_}), table({blog_, route("shop", 80, office_)})));
+    EXPECT_FALSE(tightens_guards(table({shop}), table({})));
+}
+
 TEST_F(Lockouts, a_stricter_guard_locks_out_and_a_weaker_one_does_not) {
     const std::vector<std::pair<Options, Options>> stricter = {
         {{}, office_},
