@@ -24,6 +24,7 @@ from harness.wait import holds_for, wait_until
 SERVING = "nginx: worker process (handover)"
 LEAVING = "nginx: worker process is shutting down (leaving)"
 DONE = "nginx: worker process is shutting down (done)"
+OVERDUE = "nginx: worker process is shutting down (overdue)"
 EVERY_STREAM = 2 ** 31 - 1
 PATIENCE = 60
 
@@ -303,6 +304,7 @@ class ShutdownTimeout(HandoverCase):
     def test_the_four_hours_of_setup_become_a_week(self):
         self.start_old_tunnel(hours=4)
         self.check_survives(5)
+        self.wait_for_old_workers(OVERDUE)
         self.check_survives(7 * 24 - 1)
         self.check_ends(7 * 24 + 1)
 
