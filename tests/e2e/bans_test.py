@@ -48,6 +48,7 @@ class BanCase(LockoutCase):
         self.add_server(name, **{"protocol": protocol, "listen-port": port, **options})
         self.command("reload")
         wait_until(lambda: f"{port}/{protocol}" in self.target.read_text(), PATIENCE, name)
+        wait_until(lambda: protocol == "udp" or accepts(port), PATIENCE, "the port is open")
         self.cluster.wait_quiet(0.5)
         return port
 
