@@ -1,7 +1,7 @@
 """Counts the requests that are lost while sites are added, one at a time. It compares Scrimp LB
 with and without its nginx module, stock nginx, Traefik if it is on the PATH, and Caddy.
 
-    bench/changes.py [CHANGES]     100 by default; run it as root on an idle machine
+    ./dev bench changes [CHANGES] 100 by default; run it as root on an idle machine
 
 The products run side by side, each as installed. The clients are 40 ms away.
 """
@@ -12,14 +12,14 @@ import pathlib
 import sys
 import time
 
-from rivals import origin
-from rivals.__main__ import create_images
-from rivals.certificates import Authority
-from rivals.machines import Images, Network
-from rivals.products import CERTIFICATES, Caddy, Product, ScrimpLb, Traefik
-from rivals.report import describe_machine, format_table
-from rivals.results import CADDY, OURS, TRAEFIK
-from rivals.sites import Site, numbered_site
+from ..rivals import origin
+from ..rivals.__main__ import create_images
+from ..rivals.certificates import Authority
+from ..rivals.machines import Images, Network
+from ..rivals.products import CERTIFICATES, Caddy, Product, ScrimpLb, Traefik
+from ..rivals.report import describe_machine, format_table
+from ..rivals.results import CADDY, OURS, TRAEFIK
+from ..rivals.sites import Site, numbered_site
 
 from harness.process import tidy_up_on_exit  # type: ignore
 from harness.traffic import Hosts, Traffic  # type: ignore
