@@ -73,7 +73,7 @@ void add_handover(admin::ProxyFacts& facts) {
     facts.conflicts.push_back(
         {"handover", admin::Verdict::Ok,
          worker.has_handover
-             ? "nginx has the handover module, so a reload loses no request"
+             ? "nginx has the handover module, which moves clients to new workers at a reload"
              : "nginx runs without the handover module, so a reload can lose a request; the "
                "package scrimplb-nginx has the module for the nginx of Debian 12 and 13"});
 }
