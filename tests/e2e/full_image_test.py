@@ -17,6 +17,7 @@ from harness.containers import KIND
 from harness.pages import command_of, commands_of, files_of, section_of
 from harness.php import php_fpm_program
 from harness.process import ROOT, Process, run
+from harness.wait import holds_for
 
 UP, SERVE = commands_of("docker.md", "Start a balancer")
 # Maps root to the user nobody, as a rootless engine does. The process keeps CAP_SYS_ADMIN until it
@@ -140,6 +141,8 @@ class Short(ComposeCase):
             self.assertIn(b" 101 ", websocket.recv(4096))
             self.assertTrue(lockout_test.echoes(websocket))
             vps.run("scrimplb set shop.example.com/socket deny --add 192.0.2.9")
+            holds_for(lambda: lockout_test.echoes(websocket), 1, "another address is not affected")
+            vps.run(f"scrimplb set shop.example.com/socket deny --add {websocket.getsockname()[0]}")
             vps.wait(lambda: not lockout_test.echoes(websocket), "the WebSocket is closed")
         vps.run("scrimplb unserve shop.example.com/socket --drop-guards")
 

@@ -350,7 +350,10 @@ TEST(RolloutDebounce, holds_a_newcomer_back_the_longer_the_more_old_workers_live
 }
 
 OldWorkers of_30_megabytes(std::uint32_t generations, std::uint64_t free_megabytes) {
-    return {generations, generations, std::uint64_t{30} << 20, free_megabytes << 20};
+    return {.generations = generations,
+            .workers = generations,
+            .generation_bytes = std::uint64_t{30} << 20,
+            .free_bytes = free_megabytes << 20};
 }
 
 TEST(RolloutDebounce, slows_down_once_old_workers_have_half_of_the_free_memory) {

@@ -200,9 +200,10 @@ class HtaccessReader {
         RequestTest denied;
         if (name.starts_with("setenvif") || name.starts_with("browsermatch")) {
             denied = folder_.conditions.read_variables(directive);
-            if (!denied.is_never())
+            if (!denied.is_never()) {
                 denied =
                     denied & context_.reject(HtaccessNotice::Kind::Unsupported, directive.line);
+            }
         } else if (name.starts_with("redirect") && !folder_.rejected.may_always_hold()) {
             denied =
                 denied_by_redirect(directive, redirects_ > few_redirects_max, context_, section);

@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include "app/engines/common/listening_ports.h"
@@ -190,8 +191,9 @@ Result<void> end_oldest_nginx_workers(std::uint16_t port, Reclaim which) {
         return fail("cannot end nginx's old workers: that needs root, or activation-socket");
     for (auto& [master, workers] : find_old_workers()) {
         if (std::ranges::find(holders, master, &PortHolder::pid) == holders.end()) continue;
-        // An overdue worker is older than any other.
-        std::ranges::sort(workers, std::greater(), &NginxWorker::started_at);
+        std::ranges::sort(workers, std::greater(), [](const NginxWorker& each) {
+            return std::pair(each.stage != WorkerStage::Overdue, each.started_at);
+        });
         const auto must_end = which == Reclaim::Overdue ? proxy::rollout::must_end_overdue
                                                         : proxy::rollout::lacks_memory;
         while (!workers.empty() && must_end(count_generations(master, workers))) {
