@@ -25,7 +25,7 @@ from harness.process import tidy_up_on_exit  # type: ignore
 from harness.traffic import Hosts, Traffic  # type: ignore
 from harness.wait import wait_until  # type: ignore
 
-LOAD = {"rate": 50, "talks": 5, "slow": 2}
+LOAD = {"rate": 15, "talks": 5, "slow": 1}
 PAUSE_SECONDS = 2.5
 """Traefik would combine changes that are less than two seconds apart."""
 LOADED = Site("shop.example.com", port=8090)
